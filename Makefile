@@ -182,7 +182,7 @@ PARTS_common/manager := checks link routing origin inventory node
 PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep state_machine allocations node cluster store plan claims addresses slices tables config metrics
-PARTS_statctl := commands check convert prediction output connection
+PARTS_statctl := commands diagnosis check convert prediction output connection
 PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 

@@ -307,7 +307,8 @@ static bool on_far_macvlan(void *ctx, const struct link_info *link)
 
 static int find_children(struct macvlan *m, const char *parent, struct err *err)
 {
-	const struct far_child_search search = {"macvlan", 0, on_far_macvlan, m};
+	const struct far_child_search search = {
+		.kind = "macvlan", .each = on_far_macvlan, .ctx = m};
 	bool is_unknown = false;
 
 	for (size_t i = 0; i < m->children.n; i++)

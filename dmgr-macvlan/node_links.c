@@ -75,7 +75,8 @@ int node_ipvlan_find(struct manager_host *host, const struct link_info *parent,
 	const struct child_state *child, struct node_ipvlan *ret, struct err *err)
 {
 	struct ipvlan_search s = {parent, child, ret};
-	const struct far_child_search search = {"ipvlan", FAR_SEARCH_MS, on_far_ipvlan, &s};
+	const struct far_child_search search = {
+		.kind = "ipvlan", .max_ms = FAR_SEARCH_MS, .each = on_far_ipvlan, .ctx = &s};
 	cleanup_link_info struct link_info link = {0};
 
 	*ret = (struct node_ipvlan){0};

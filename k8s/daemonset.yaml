@@ -232,6 +232,7 @@ spec:
                 - ALL
               add:
                 - NET_ADMIN
+                - NET_RAW # optional: for ARP probes from running pods
                 - SETGID
                 - SETPCAP
                 - SYS_ADMIN

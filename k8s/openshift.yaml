@@ -22,6 +22,7 @@ allowedCapabilities:
   - DAC_OVERRIDE
   - FOWNER
   - NET_ADMIN
+  - NET_RAW
   - SETGID
   - SETPCAP
   - SETUID

@@ -74,6 +74,10 @@ multusAnnotation:
   besideMultus: false # true while Multus is still installed: it then serves the pods that name a network that netclaim does not have
   networkStatus: true # with enabled: they get the annotation k8s.v1.cni.cncf.io/network-status; see docs/network-status.md
 
+# Gives netnsd the capability NET_RAW, with which a running pod's interface asks whether another host has its address. The default
+# is true. On OpenShift it is false, because the SCC must first allow that capability, as openshift.yaml does.
+probesFromPods:
+
 # keeps a second pod that uses a claim Pending, see one-pod.yaml
 onePodPolicy: false
 

@@ -11,13 +11,15 @@ netclaim-netnsd - enter the network namespaces of pods for netclaim
 # DESCRIPTION
 
 *netnsd* is the only daemon of netclaim that enters the network namespaces of pods.
-*netclaim-statd*(8) passes it a namespace as a file descriptor, and asks it to do one of four
+*netclaim-statd*(8) passes it a namespace as a file descriptor, and asks it to do one of these
 things there:
 
 - Open a netlink socket, and return the socket.
 - Write the sysctls of an interface.
 - Set the nftables rules for packet filters and for UDP replies, or read their counters.
 - Move an RDMA device back to the host.
+- Send ARP probes or neighbor solicitations for the addresses of an interface.
+- For *statctl diagnose*, read the sysctls, the nftables rules and the listening sockets.
 
 With the netlink socket, a device manager can configure an interface in the pod with only
 CAP_NET_ADMIN. So no other daemon of netclaim needs CAP_SYS_ADMIN.
@@ -26,9 +28,10 @@ netnsd also creates the empty namespace from which a device sends ARP probes for
 see _conflictDetection_ in *netclaim*(5).
 
 To open a socket, netnsd itself enters the namespace and leaves it again at once. If the kernel
-does not let it leave, netnsd exits. For the other three tasks, netnsd starts a child process
+does not let it leave, netnsd exits. For the other tasks, netnsd starts a child process
 that enters the namespace. The child may run for at most 1.2 seconds, or 10 seconds for a packet
-filter. netnsd serves one request at a time, and refuses to work in the host's own namespace.
+filter. netnsd makes one change at a time. It serves other requests while a child probes or reads,
+so these tasks delay no pod. netnsd refuses to work in the host's own namespace.
 
 # OPTIONS
 
@@ -48,7 +51,7 @@ filter. netnsd serves one request at a time, and refuses to work in the host's o
 *--dhcp*
 	Serve only *netclaim-ipam-dhcp*(8): open packet sockets for it, and create the
 	namespaces in which it requests leases. Run this as a second process, in addition to a
-	netnsd without the option. The first netnsd then does not need CAP_NET_RAW.
+	netnsd without the option. The first netnsd passes no packet socket to another process.
 	_netclaim-netnsd-dhcp.service_ runs the second process.
 
 *-l*, *--log-level*=_LEVEL_
@@ -81,10 +84,15 @@ filter. netnsd serves one request at a time, and refuses to work in the host's o
 
 # SECURITY
 
-netnsd runs as root with two capabilities. *setns*(2) requires CAP_SYS_ADMIN. The kernel
-requires CAP_NET_ADMIN of the process that opens a netlink socket for configuration. With
-*--dhcp*, netnsd also has CAP_NET_RAW. It cannot gain new privileges, and has a system call
-filter.
+netnsd runs as root with three capabilities. *setns*(2) requires CAP_SYS_ADMIN. The kernel
+requires CAP_NET_ADMIN of the process that opens a netlink socket for configuration. CAP_NET_RAW
+is for the ARP probes of running pods, and for *--dhcp*. Without *--dhcp* it is optional: netnsd
+then starts without it, and only the node asks for duplicate addresses. netnsd cannot gain new
+privileges, and has a system call filter.
+
+A child drops all capabilities before it reads the answers to a probe. Before it reads a pod's
+nftables rules it drops all but CAP_NET_ADMIN, so it cannot leave the pod's namespace. It reads
+at most 16 MiB of rules.
 
 netnsd opens no path that another process names. It receives namespaces as file descriptors, and
 verifies their type. It validates the names of interfaces and sysctls, and looks them up only

@@ -618,7 +618,8 @@ sandbox, and for at least 32 ms. A probe needs a carrier, so the pod waits until
 pod gets the next address and the Event _AddressSkipped_. For ten minutes the skipped address is tried only if no other
 address is free, and *statctl status* names it. A claim is refused after 256 addresses that are in use.
 
-A probe does not find a host that is switched off, or a macvlan that another program has created on the same parent.
+A probe does not find a host that is switched off. It does not reach the macvlans and ipvlans that another program, such as
+Multus, has created on the same parent, so the node reads their addresses from the kernel, for up to 20 ms.
 If a VF or NIC sends the probe itself, it cannot detect an old pod that uses the same MAC address.
 
 Some network equipment answers for hosts that do not exist. If such an answer would leave a pod without an address,
@@ -1095,8 +1096,9 @@ netclaim inspects the interface two seconds after the attach, and again when a l
 delays no pod. If it finds no problem, the interface announces its IPv4 address once more. It can find these problems:
 
 _address-conflict_
-	Another host has the pod's address, in a subnet of the node. The pod keeps the address, and gets the Event
-	_AddressConflict_.
+	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. The pod's own
+	interface sends the probe, so this works in every subnet. If netnsd runs without CAP_NET_RAW, only the node asks, in its
+	own subnets. Neither asks for a bond, or with _conflictDetection: false_.
 
 _router-silent_
 	The router answers the node but not the pod. The pod gets the Event _RouterSilent_. A router that answers neither,

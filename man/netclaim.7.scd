@@ -40,7 +40,7 @@ _docs/architecture.md_ has a picture of how they are connected.
 |  *netclaim-netnsd*(8)
 :  opens sockets and writes sysctls in pods' namespaces
 :  root
-:  CAP_SYS_ADMIN, CAP_NET_ADMIN
+:  CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW
 |  *netnsd --dhcp*
 :  opens packet sockets for ipam-dhcp
 :  root

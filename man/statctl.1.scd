@@ -125,21 +125,54 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 
 *diagnose* _POD_ [*to*|*from*] [_ADDRESS_[:_PORT_[/_PROTOCOL_]]]
 	Finds out why a running pod has no traffic. Instead of a pod you can name a claim, a
-	device, or a command that *netclaim-run*(1) runs. For each interface, *diagnose* checks
-	the link, its carrier, the DHCP lease and the addresses. It also checks whether another
-	host has one of the addresses, whether the router answers the pod and the node, and
-	whether the MTU is lower than netclaim has set it. It repeats the other problems of the
-	claim's status. The last lines of the output name the likely cause and the remedy.
+	device, or a command that *netclaim-run*(1) runs. The command reads the pod's network
+	from the kernel, and changes no setting. Each check is good, bad, or not checked for a
+	reason that it names. The last lines name the cause and the cure of each fault, or else
+	the checks that could not be made.
 
-	If no router answers, the command also says whether the node has only other subnets on
-	the interface's parent, and whether a bridge has no working port except those of pods.
-	Either is a fault only if it explains why the pod cannot reach the router or _ADDRESS_.
+	With an _ADDRESS_, the command also checks one connection. It sends no packet to that
+	address. With *to*, the default, the pod opens the connection to the address. With
+	*from*, the address opens a connection to the pod's _PORT_. Write an IPv6 address in
+	brackets if a port follows. _PROTOCOL_ is _tcp_ (the default), _udp_ or _sctp_. The
+	client's own port is taken to be 50000. These are the checks of each interface:
 
-	With an _ADDRESS_, the command also checks the route and netclaim's packet filter for
-	one connection. It sends no packet to that address. With *to*, the default, the pod
-	opens the connection to the address. With *from*, the address opens a connection to the
-	pod's _PORT_. Write an IPv6 address in brackets if a port follows. _PROTOCOL_ is _tcp_
-	(the default), _udp_ or _sctp_.
+	_link_, _lease_, _address_, _mtu_
+		The interface is up, and has a carrier, its DHCP lease, its addresses, and at
+		least the MTU that netclaim has set.
+
+	_conflict_, _router_
+		No other host answers an ARP probe for the interface's addresses, and the router
+		answers the pod. If the router does not, the node asks it too.
+
+	_settings_, _routing_, _sysctls_, _nftables_
+		The interface's other settings, and netclaim's routes, rules, neighbor entries,
+		sysctls and nftables rules, are as netclaim would set them now. Each check names up to
+		eight differences. What the pod has added is no difference. Routes that the interface
+		has inherited from the host are not compared.
+
+	_route_
+		The kernel's routes for the connection's packets and for their answers, with source
+		address, protocol and ports. A connection that leaves by _eth0_ or by a tunnel is not
+		followed further, and neither is one to the ClusterIP of a Service.
+
+	_filter_
+		What all nftables rules of the pod do with the request, its answer, and ARP or
+		neighbor discovery. These include the rules of *iptables-nft*. The check is not made
+		if the result depends on NAT, a mark, or a property of the packet that is not known,
+		such as its length. Rules of *iptables-legacy* and XDP programs are reported, but not
+		evaluated.
+
+	_server_
+		With *from* and a port: a program in the pod listens there, on the interface's address.
+
+	_problem_, _guests_, _bridge_
+		Other problems of the claim's status, and what a bridge hides from the command.
+
+	With *-o json* or *-o yaml*, the output has _result_, _connection_ and _devices_. Each
+	device has _device_, _interface_, _result_, _hints_ and _checks_. Each check has _check_,
+	_result_, _message_, and _dropsConnection_, which is true if the connection fails for
+	certain. A bad check also has _cure_, unless it follows from another one. A result is
+	_good_, _bad_ or _not-checked_.
 
 *watch* [_TABLE_]
 	Prints the current rows of the table, and then each change as it happens. Each line

@@ -17,17 +17,12 @@
  * of kind ERR_NONE on success. If a child dies without an answer its end of the pair closes.
  * If it hangs in the kernel it is killed at the deadline and reaped later, because even SIGKILL
  * waits for a lock that the kernel holds.
- *
- * /proc/sys/net shows the namespace of the process that opens a file in it, even below a
- * directory that was opened elsewhere (proc_sys_lookup(), fs/proc/proc_sysctl.c). So the
- * directory is opened once at startup, and openat2(2) prevents names from a peer from leaving
- * it.
  */
 #include "netnsd/inside.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <limits.h>
+#include <linux/capability.h>
 #include <linux/net_namespace.h>
 #include <linux/openat2.h>
 #include <linux/rtnetlink.h>
@@ -49,8 +44,6 @@
 #include "common/netdev/netlink/netlink.h"
 #include "common/netdev/adapter/rdma.h"
 #include "netnsd/dhcp_socket.h"
-
-#define REPLY_MS 300 /* a child has so much less time than its method, so that the caller receives the error */
 
 /* --- messages between parent and child ---------------------------------------------------- */
 
@@ -147,6 +140,18 @@ int inside_open_socket(int netns_fd, int own_netns, const struct netns_socket *w
 	return fd;
 }
 
+int inside_open_file(int netns_fd, int own_netns, int dir_fd, const char *name)
+{
+	struct open_how how = {.flags = O_RDONLY | O_CLOEXEC, .resolve = RESOLVE_BENEATH};
+	int fd;
+
+	if (setns(netns_fd, CLONE_NEWNET) < 0)
+		return -1;
+	fd = (int)syscall(SYS_openat2, dir_fd, name, &how, sizeof(how));
+	leave(own_netns);
+	return fd;
+}
+
 /* A socket knows its namespace: no path is needed. */
 int inside_create(int own_netns, struct err *err)
 {
@@ -167,22 +172,6 @@ int inside_create(int own_netns, struct err *err)
 
 /* --- the child ---------------------------------------------------------------------------- */
 
-__attribute__((noreturn)) static void child(
-	int netns_fd, int to, pid_t parent, inside_job *job, const void *request)
-{
-	struct answer answer = {.err = ERR_INIT};
-
-	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != parent)
-		_exit(1);
-	if (setns(netns_fd, CLONE_NEWNET) < 0)
-		(void)err_errno(&answer.err, errno, "entering the namespace");
-	else if (job(request, &answer.drops, &answer.err) == 0)
-		err_clear(&answer.err);
-	/* if sending fails, the parent sees a child that died without an answer */
-	(void)send(to, &answer, sizeof(answer), MSG_NOSIGNAL);
-	_exit(0);
-}
-
 /* Like fork(2), but blocks signals in the child: the loop's handlers would write into the
  * loop's pipe, which the child shares with the parent, and a service manager that stops the
  * daemon signals both. */
@@ -202,10 +191,8 @@ static pid_t fork_quietly(void)
 	return pid;
 }
 
-int inside_run(enum api_method method, int netns_fd, inside_job *job, const void *request, struct drops *ret,
-	struct err *err)
+pid_t inside_fork(int netns_fd, int *ret_fd, struct err *err)
 {
-	const unsigned limit_ms = api_method_info(method)->deadline_ms - REPLY_MS;
 	const pid_t self = getpid();
 	cleanup_close int ours = -1, theirs = -1;
 	int pair[2];
@@ -218,143 +205,49 @@ int inside_run(enum api_method method, int netns_fd, inside_job *job, const void
 	pid = fork_quietly();
 	if (pid < 0)
 		return err_errno(err, errno, "fork");
-	if (pid == 0)
-		child(netns_fd, theirs, self, job, request);
-		/* otherwise the death of the child would not close the pair */
-	close_fd(&theirs);
-	if (!wait_for_answer(ours, limit_ms)) {
+	*ret_fd = take_fd(pid == 0 ? &theirs : &ours);
+	if (pid > 0)
+		return pid;
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != self)
+		_exit(1);
+	err_clear(err);
+	if (setns(netns_fd, CLONE_NEWNET) < 0)
+		(void)err_errno(err, errno, "entering the namespace");
+	return 0;
+}
+
+int inside_keep_capabilities(uint32_t kept, struct err *err)
+{
+	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+	const struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{.effective = kept, .permitted = kept}};
+
+	return syscall(SYS_capset, &header, sets) < 0 ? err_errno(err, errno, "dropping capabilities") : 0;
+}
+
+int inside_run(enum api_method method, int netns_fd, inside_job *job, const void *request, struct drops *ret,
+	struct err *err)
+{
+	const unsigned limit_ms = api_method_info(method)->deadline_ms - INSIDE_REPLY_MS;
+	struct answer answer = {.err = ERR_INIT};
+	cleanup_close int fd = -1;
+	const pid_t pid = inside_fork(netns_fd, &fd, &answer.err);
+
+	if (pid == 0) {
+		if (answer.err.kind == ERR_NONE && job(request, &answer.drops, &answer.err) == 0)
+			err_clear(&answer.err);
+		/* if sending fails, the parent sees a child that died without an answer */
+		(void)send(fd, &answer, sizeof(answer), MSG_NOSIGNAL);
+		_exit(0);
+	}
+	if (pid < 0) {
+		*err = answer.err;
+		return -1;
+	}
+	if (!wait_for_answer(fd, limit_ms)) {
 		(void)kill(pid, SIGKILL);
 		return err_set(err, ERR_DEADLINE, "the operation in the namespace took longer than %u ms", limit_ms);
 	}
-	return receive_answer(ours, ret, err);
-}
-
-/* --- sysctls ------------------------------------------------------------------------------ */
-
-struct sysctl_job {
-	int dir_fd;
-	const struct netns_sysctl *sysctls;
-};
-
-/* below net */
-static const struct {
-	const char *path, *name;
-} folders[] = {
-	[SYSCTL_IPV4] = {"ipv4/conf", "ipv4.conf"},
-	[SYSCTL_IPV6] = {"ipv6/conf", "ipv6.conf"},
-	[SYSCTL_NEIGH_IPV4] = {"ipv4/neigh", "ipv4.neigh"},
-	[SYSCTL_NEIGH_IPV6] = {"ipv6/neigh", "ipv6.neigh"},
-};
-
-static bool has_ipv6(const struct sysctl_job *job)
-{
-	struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH};
-	cleanup_close int fd = (int)syscall(SYS_openat2, job->dir_fd, "ipv6", &how, sizeof(how));
-
-	return fd >= 0 || errno != ENOENT;
-}
-
-static int open_setting(const struct sysctl_job *job, const char *if_name, const struct sysctl_setting *s,
-	int flags, struct err *err)
-{
-	struct open_how how = {
-		.flags = (unsigned)flags | O_CLOEXEC,
-		.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS,
-	};
-	char path[PATH_MAX];
-	int prefix, n;
-	long fd;
-
-	prefix = snprintf(
-		path, sizeof(path), "%s/%s/", folders[s->family.v].path, if_name);
-	n = snprintf(path + prefix, sizeof(path) - (size_t)prefix, "%s", s->leaf);
-	if (n < 0 || n >= (int)sizeof(path) - prefix)
-		return err_set(err, ERR_INVALID, "its name is too long");
-		/* a dot separates path components; the interface is one component, even if it
-		 * contains dots */
-	for (char *c = path + prefix; *c; c++)
-		if (*c == '.')
-			*c = '/';
-	fd = syscall(SYS_openat2, job->dir_fd, path, &how, sizeof(how));
-	if (fd >= 0)
-		return (int)fd;
-	(void)err_errno(err, errno, errno == ENOENT ? "the interface has no such sysctl" : "opening it");
-	if (err->sys == ENOENT && str_has_prefix(path, "ipv6/") && !has_ipv6(job))
-		return err_kernel_needs(err, KERNEL_IPV6);
-	return -1;
-}
-
-#define SPACE " \t\r\n"
-
-static bool equal_trimmed(const char *a, const char *b)
-{
-	size_t a_len, b_len;
-
-	a += strspn(a, SPACE);
-	b += strspn(b, SPACE);
-	a_len = strlen(a);
-	b_len = strlen(b);
-	while (a_len && strchr(SPACE, a[a_len - 1]))
-		a_len--;
-	while (b_len && strchr(SPACE, b[b_len - 1]))
-		b_len--;
-	return a_len == b_len && memcmp(a, b, a_len) == 0;
-}
-
-/* A longer value differs from any that a request can have. */
-#define VALUE_SIZE (REC_MAX_TEXT + 1)
-
-static int read_setting(const struct sysctl_job *job, const char *if_name, const struct sysctl_setting *s,
-	char out[static VALUE_SIZE], struct err *err)
-{
-	cleanup_close int fd = open_setting(job, if_name, s, O_RDONLY, err);
-	const ssize_t n = fd < 0 ? 0 : read(fd, out, VALUE_SIZE - 1);
-
-	if (n < 0 && errno != EIO) /* EIO: stable_secret, while it has no value */
-		return err_errno(err, errno, "reading it");
-	out[MAX(n, 0)] = '\0';
-	return fd < 0 ? -1 : 0;
-}
-
-/* Only the node's first namespace has neigh/default. The loopback interface got its values from there. */
-static int write_setting(
-	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
-{
-	const char *model = s->family.v >= SYSCTL_NEIGH_IPV4 ? "lo" : "default";
-	char present[VALUE_SIZE], initial[VALUE_SIZE];
-	const char *value = s->value ? s->value : initial;
-	cleanup_close int fd = -1;
-
-	if (read_setting(job, job->sysctls->if_name, s, present, err) < 0 ||
-		(!s->value && read_setting(job, model, s, initial, err) < 0))
-		return -1;
-	if (equal_trimmed(present, value))
-		return 0;
-	fd = open_setting(job, job->sysctls->if_name, s, O_WRONLY, err);
-	if (fd < 0)
-		return -1;
-	if (write(fd, value, strlen(value)) < 0)
-		return err_errno(err, errno, "writing it");
-	return 0;
-}
-
-static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *err)
-{
-	const struct sysctl_job *job = ctx;
-
-	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
-		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
-			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
-				job->sysctls->if_name, s->leaf, s->value ? s->value : "(default)");
-	return 0;
-}
-
-int inside_write_sysctls(
-	int netns_fd, int dir_fd, const struct netns_sysctl *sysctls, struct err *err)
-{
-	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
-
-	return inside_run(API_NETNS_SYSCTL, netns_fd, write_sysctls, &job, NULL, err);
+	return receive_answer(fd, ret, err);
 }
 
 /* --- RDMA devices ------------------------------------------------------------------------- */

@@ -20,13 +20,19 @@ int inside_open_socket(int netns_fd, int own_netns, const struct netns_socket *w
 /* Returns a descriptor of a new, empty namespace, or -1. */
 int inside_create(int own_netns, struct err *err);
 
-/* Writes the settings in order, except those that already have the value. Stops at the first
- * failure, whose message names the setting. dir_fd is the directory sys/net of procfs. */
-int inside_write_sysctls(
-	int netns_fd, int dir_fd, const struct netns_sysctl *sysctls, struct err *err);
+/* Opens a file in this process's own directory net of procfs, as the namespace has it. Returns -1 if there is none. */
+int inside_open_file(int netns_fd, int own_netns, int dir_fd, const char *name);
 
 /* Moves the RDMA device of this index to our own namespace, if it is in this one. */
 int inside_return_rdma(int netns_fd, int own_netns, uint32_t index, struct err *err);
+
+#define INSIDE_REPLY_MS 300 /* a child has so much less time than its method, so that the caller receives the error */
+
+/* Returns as fork(2) does, and sets *ret_fd to that process's end of a pair of sockets. The child is in the namespace,
+ * unless its err has a failure. It ends with its parent. */
+pid_t inside_fork(int netns_fd, int *ret_fd, struct err *err);
+/* For a child: drops all other capabilities. kept has the bit 1 << CAP_* of each. */
+int inside_keep_capabilities(uint32_t kept, struct err *err);
 
 /* Work for a child. *ret is zeroed, and reaches the parent. */
 typedef int inside_job(const void *request, struct drops *ret, struct err *err);

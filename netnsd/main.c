@@ -26,16 +26,17 @@ int main(int argc, char **argv)
 		.statd = STATD_CLIENT_DEFAULTS,
 		.proc_sys_net_dir = "/proc/sys/net",
 	};
-	const struct privileges *privileges;
+	struct privileges privileges;
 	struct err err = ERR_INIT;
 	struct netnsd netnsd;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
-	privileges = options.dhcp ? &netnsd_dhcp_privileges : &netnsd_privileges;
+	privileges = netnsd_choose_privileges(options.dhcp);
 	if (netnsd_open(&netnsd, &options, &err) < 0 ||
-		privileges_drop(privileges, &netnsd.statd.own, &err) < 0 ||
-		privileges_confine(privileges,
+		privileges_drop(&privileges, &netnsd.statd.own, &err) < 0 ||
+		privileges_confine(&privileges,
 			PLACES(PLACE("proc-sys-net-dir", options.proc_sys_net_dir),
+				{.name = "proc-self-net", .dir_fd = MAX(netnsd.proc_net_fd, 0)},
 				PLACE("runtime-dir", options.statd.runtime_dir)),
 			&err) < 0)
 		return daemon_cannot_start(&err);

@@ -2,7 +2,7 @@
 /*
  * The daemon around inside.c.
  *
- * It serves one request at a time, and its loop blocks while a child runs: the process has no
+ * It makes one change at a time, and its loop blocks while that child runs: the process has no
  * other work, a child takes about a millisecond, and inside.c gives up on a child before the
  * caller's deadline. A request that waited in the queue past its caller's deadline is refused.
  *
@@ -18,9 +18,17 @@
 
 #include "common/base/log.h"
 #include "common/netdev/netlink/netns.h"
+#include "common/record/check.h"
+#include "netnsd/address_probe.h"
 #include "netnsd/inside.h"
 #include "netnsd/nft.h"
+#include "netnsd/pod_inspect.h"
+#include "netnsd/sysctls.h"
 #include "netnsd/tables.h"
+
+/* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES, but usually needs a few pages. */
+#define MAX_PROBES      64
+#define MAX_INSPECTIONS 16
 
 /* --- serving ------------------------------------------------------------------------------ */
 
@@ -74,7 +82,7 @@ static void on_sysctl(void *ctx, struct rpc_call *call, const void *request, int
 	struct err err = ERR_INIT;
 
 	if (check_call(n, call, fds[0], &err) < 0 ||
-		inside_write_sysctls(fds[0], n->sysctl_dir_fd, r, &err) < 0) {
+		sysctls_write(fds[0], n->sysctl_dir_fd, r, &err) < 0) {
 		rpc_reply_err(call, &err);
 	} else {
 		LOG(DEBUG, FIELDS(F("interface", r->if_name)), "%zu sysctls written",
@@ -156,6 +164,33 @@ static void on_table(void *ctx, struct rpc_call *call, const void *request, int 
 		rpc_reply(call, &drops, NULL);
 }
 
+static void on_inspect(void *ctx, struct rpc_call *call, const void *request, int *fds)
+{
+	const struct netns_inspect *r = request;
+	struct netnsd *n = ctx;
+	cleanup_close int legacy_fd = -1;
+	struct err err = ERR_INIT;
+
+	if (check_call(n, call, fds[0], &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	if (r->peer)
+		legacy_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, is_ipv6(r->peer) ? "ip6_tables_names" : "ip_tables_names");
+	inquiry_start(&n->inquiries, call, MAX_INSPECTIONS, fds[0], pod_inspect, &(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd});
+}
+
+static void on_probe(void *ctx, struct rpc_call *call, const void *request, int *fds)
+{
+	struct netnsd *n = ctx;
+	struct err err = ERR_INIT;
+
+	if (check_call(n, call, fds[0], &err) < 0)
+		rpc_reply_err(call, &err);
+	else
+		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], address_probe, request);
+}
+
 static const struct rpc_service services[] = {
 	{API_NETNS_SOCKET, on_socket},
 	{API_NETNS_CREATE, on_create},
@@ -166,6 +201,8 @@ static const struct rpc_service services[] = {
 	{API_NETNS_ANSWERS, on_table},
 	{API_NETNS_DROPS, on_table},
 	{API_NETNS_VERIFY, on_table},
+	{API_NETNS_INSPECT, on_inspect},
+	{API_NETNS_PROBE, on_probe},
 };
 
 static const struct rpc_service dhcp_services[] = {
@@ -211,7 +248,7 @@ static int open_sysctl_dir(const char *path, struct err *err)
 
 int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct err *err)
 {
-	*n = (struct netnsd){.own_netns = -1, .sysctl_dir_fd = -1, .dhcp = options->dhcp};
+	*n = (struct netnsd){.own_netns = -1, .sysctl_dir_fd = -1, .proc_net_fd = -1, .inquiries.loop = &n->loop, .dhcp = options->dhcp};
 	if (statd_client_open(&n->statd, n->dhcp ? &dhcp_role : &role, &options->statd, err) < 0)
 		return -1;
 	n->own_netns = netns_open_own(err);
@@ -219,6 +256,7 @@ int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct e
 		return -1;
 	if (n->dhcp)
 		return 0;
+	n->proc_net_fd = open("/proc/self/net", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	n->sysctl_dir_fd = open_sysctl_dir(options->proc_sys_net_dir, err);
 	return n->sysctl_dir_fd < 0 ? -1 : 0;
 }

@@ -8,6 +8,7 @@
 
 #include "common/base/daemon.h"
 #include "common/wire/statd_client.h"
+#include "netnsd/inquiry.h"
 
 struct netnsd_options {
 	struct daemon_options base;
@@ -23,6 +24,8 @@ struct netnsd {
 	uv_signal_t children;
 	int own_netns;
 	int sysctl_dir_fd; /* -1 with --dhcp */
+	int proc_net_fd;   /* /proc/self/net; likewise */
+	struct inquiries inquiries;
 	bool dhcp;
 };
 

@@ -172,6 +172,17 @@ int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *er
 	return 0;
 }
 
+static struct {
+	nft_review_fn *review;
+	void *ctx;
+} diversion;
+
+void nft_divert_commits(nft_review_fn *review, void *ctx)
+{
+	diversion.review = review;
+	diversion.ctx = ctx;
+}
+
 /* Errors precede the acknowledgement of the last request. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err)
 {
@@ -179,6 +190,8 @@ int nft_commit(struct nft *nft, const char *needs, struct err *err)
 	union answer answer;
 	int rc = 0;
 
+	if (diversion.review)
+		return diversion.review(diversion.ctx, &nft->batch, err);
 	if (last->nlmsg_type != NFNL_MSG_BATCH_BEGIN) {
 		last->nlmsg_flags |= NLM_F_ACK;
 		message_end(nft, nftnl_batch_end(batch_end(nft), ++nft->n_messages));
@@ -405,17 +418,22 @@ void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end)
 		address_size(is_v6));
 }
 
+/* A register has two numbers. This uses the one that the kernel lists, so that the rule can be compared. */
 void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports)
 {
-	const size_t first_register = NFT_REG32_00 + address_size(is_v6) / NFT_REG32_SIZE;
+	const size_t first_word = address_size(is_v6) / NFT_REG32_SIZE,
+		     words = NFT_REG_SIZE / NFT_REG32_SIZE;
 
 	nft_load_address(nft, is_v6, end);
 	for (size_t i = 0; i < n_ports; i++) {
 		const bool is_source = (end == NFT_SOURCE) == (i == 0);
+		const size_t word = first_word + i;
 
 		nftnl_expr_set_u32(
 			add_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, is_source ? 0 : 2, 2),
-			NFTNL_EXPR_PAYLOAD_DREG, (uint32_t)(first_register + i));
+			NFTNL_EXPR_PAYLOAD_DREG,
+			(uint32_t)(word % words ? NFT_REG32_00 + word
+						: NFT_REG_1 + word / words));
 	}
 }
 

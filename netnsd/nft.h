@@ -62,6 +62,9 @@ int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *er
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
  * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err);
+/* From now on this process changes nothing: nft_commit() passes the messages to review(), which takes them. */
+typedef int nft_review_fn(void *ctx, struct buf *messages, struct err *err);
+void nft_divert_commits(nft_review_fn *review, void *ctx);
 
 void nft_add_table(struct nft *nft);
 /* It continues with the count of the old table. */

@@ -7,14 +7,17 @@
  */
 #include "netnsd/sandbox.h"
 
+#include <cap-ng.h>
 #include <linux/capability.h>
 
 #include "common/base/util.h"
 
-static const int caps[] = {CAP_SYS_ADMIN, CAP_NET_ADMIN};
+/* CAP_NET_RAW is for netns.probe alone, and optional. */
+static const int caps[] = {CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW};
 
 static const struct file_rule files[] = {
 	{"<proc-sys-net-dir>", FILE_READ | FILE_WRITE, 0},
+	{"<proc-self-net>", FILE_READ, 0},
 	{"<runtime-dir>", FILE_CONNECT, 0755},
 };
 
@@ -24,10 +27,11 @@ static const char *const syscalls[] = {
 	"kill",
 	"wait4",
 	"prctl",
+	"capset", /* it can only drop capabilities */
 	/* in the namespace */
 	"setns",
 	"unshare",
-	"socket", /* AF_NETLINK */
+	"socket", /* AF_NETLINK, AF_PACKET */
 	"openat2",
 };
 
@@ -68,3 +72,12 @@ const struct privileges netnsd_dhcp_privileges = {
 	.n_files = ARRAY_SIZE(dhcp_files),
 	.max_fds = 2048,
 };
+
+struct privileges netnsd_choose_privileges(bool dhcp)
+{
+	struct privileges p = dhcp ? netnsd_dhcp_privileges : netnsd_privileges;
+
+	if (!dhcp && (capng_get_caps_process() < 0 || !capng_have_capability(CAPNG_PERMITTED, CAP_NET_RAW)))
+		p.n_caps--;
+	return p;
+}

@@ -7,3 +7,6 @@
 extern const struct privileges netnsd_privileges;
 /* With --dhcp. */
 extern const struct privileges netnsd_dhcp_privileges;
+
+/* Returns one of the two. The first loses CAP_NET_RAW if this process was started without that capability. */
+struct privileges netnsd_choose_privileges(bool dhcp);

@@ -11,7 +11,7 @@
 #include "common/base/log.h"
 #include "statd/allocations/addresses.h"
 #include "statd/goals/handover.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/status/diagnosis.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/goals/requests.h"
 #include "statd/goals/run.h"
@@ -436,7 +436,7 @@ static const struct rpc_service query_services[] = {
 	{API_HISTORY, serve_history},
 	{API_MONITORS, query_monitors},
 	{API_TRAFFIC, serve_traffic},
-	{API_DIAGNOSE, inspection_diagnose},
+	{API_DIAGNOSE, diagnosis_serve},
 };
 
 const struct rpc_listen statd_listen[SOCKET_MAX] = {

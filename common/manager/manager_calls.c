@@ -250,7 +250,7 @@ static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, vo
 	if (update_node_net(m, err) < 0 ||
 		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
 		return -1;
-	return link_ask_on_host(&m->host->nl, &m->host->net, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
+	return link_ask_on_host(&m->host->nl, m->host->netns_fd, &m->host->net, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
 }
 
 /* A link that can do without advertised routers gets its watch only now, so that no attach pays for it. */
@@ -258,7 +258,7 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 {
 	const struct device_inspect *r = request;
 	cleanup_nl struct nl pod = {0};
-	const struct link_inspection k = {&pod, &m->host->nl, &m->host->net, r};
+	const struct link_inspection k = {&pod, &m->host->nl, m->host->netns_fd, &m->host->net, r};
 
 	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
 		return -1;

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/wire/api_address.h"
+#include "common/wire/api_diagnosis.h"
 #include "common/wire/api_internal.h"
 #include "common/wire/api_netns.h"
 
@@ -98,6 +99,10 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"returns the numbers of packets that these rules have dropped"},
 	[API_NETNS_VERIFY] = {"netns.verify", "statd", "netnsd", &rec_netns_verify, &rec_empty, 1500, 1, 0, true,
 		"fails with not-found if the received network namespace lacks one of these tables"},
+	[API_NETNS_INSPECT] = {"netns.inspect", "statd", "netnsd", &rec_netns_inspect, &rec_netns_findings, 2000, 1, 0, true,
+		"compares sysctls and nftables of the received network namespace, and evaluates its rules for a connection"},
+	[API_NETNS_PROBE] = {"netns.probe", "statd", "netnsd", &rec_netns_probe, &rec_device_ask_result, 1500, 1, 0, true,
+		"has a link in the received network namespace ask whether other hosts have its addresses"},
 	[API_ADDRESS_TAKE] = {"address.take", "statd", "ipam-cni", &rec_address_take, &rec_address_result,
 		25000, 0, 0, true, "gets IP addresses for a device from the plugin of an address pool"},
 	[API_ADDRESS_PLUGINS] = {"address.plugins", "statd", "ipam-cni", &rec_address_plugins,

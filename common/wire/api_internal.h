@@ -42,8 +42,10 @@ extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
 	rec_device_probe, rec_device_probe_result, rec_device_attach, rec_device_attach_result,
 	rec_device_rdma, rec_device_verdict, rec_device_reclaim_result, rec_device_audit,
 	rec_device_audit_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
-	rec_device_ask_result, rec_device_inspect, rec_link_findings, rec_counters,
+	rec_device_ask_result, rec_counters,
 	rec_device_count, rec_device_count_result;
+/* api_diagnosis.c */
+extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_probe;
 /* api_netns.c */
 extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
 	rec_netns_filter, rec_netns_guard, rec_netns_drops, rec_netns_verify;

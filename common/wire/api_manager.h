@@ -209,8 +209,9 @@ struct device_survey_result {
 /* One round of asking whether other hosts have addresses. It returns the answers to the rounds before it. */
 struct device_ask {
 	struct strlist addresses;
-	struct rec_bool is_first; /* what the kernel remembers does not count */
-	struct rec_bool is_last;  /* nothing more is sent */
+	struct rec_bool is_first;       /* what the kernel remembers does not count */
+	struct rec_bool is_last;        /* nothing more is sent */
+	struct rec_bool reads_children; /* device.ask: link_ask_children() */
 	struct device_alloc *
 		allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
 	const char *if_name; /* device.solicit: the link that asks */
@@ -219,26 +220,6 @@ struct device_ask {
 struct device_ask_result {
 	struct strmap answers; /* address -> MAC address of the host that has it */
 	char *no_carrier;      /* a link that could not ask; NULL: all could */
-};
-
-/* Inspect: one round of checking a link in a running pod (statd/upkeep/inspection.h). api_manager.c describes the members. */
-struct device_inspect {
-	struct device_alloc *allocation;
-	const char *if_name;
-	struct rec_int round;
-	struct rec_bool asks_rivals, announces;
-	const char *destination;
-};
-struct link_findings {
-	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked, lacks_uplink;
-	struct rec_int mtu;
-	struct strlist addresses;
-	struct strmap rivals;
-	char *other_subnet, *router, *router_mac;
-	struct rec_bool router_answers, router_answers_node;
-	/* of the destination */
-	char *route_link, *route_gateway;
-	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;
 };
 
 /* Traffic, as the pod sees it: RX is what it has received. */

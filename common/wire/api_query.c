@@ -184,7 +184,9 @@ RECORD(rec_diagnose_request, struct diagnose_request, "allocation", NULL,
 	REC_STR(struct diagnose_request, share_id, "shareID", REC_OPTIONAL, REC_MAX_TEXT, NULL,
 		"of a shared device"),
 	REC_STR(struct diagnose_request, destination, "destination", REC_OPTIONAL, 0,
-		check_ip_address, "whose route is looked up; no packet is sent there"));
+		check_ip_address, "whose route is looked up; no packet is sent there"),
+	REC_SUB(struct diagnose_request, connection, "connection", REC_OPTIONAL, struct connection,
+		&rec_connection, "with the destination; its routes and the pod's nftables are evaluated"));
 
 /* --- traffic ------------------------------------------------------------------------------ */
 

@@ -3,6 +3,7 @@
 
 /* The records of query.sock, on which statctl asks statd. */
 
+#include "common/wire/api_diagnosis.h"
 #include "common/wire/api_manager.h"
 #include "common/wire/api_netns.h"
 
@@ -136,4 +137,5 @@ struct history_result {
 
 struct diagnose_request {
 	const char *claim_uid, *device, *share_id, *destination;
+	struct connection *connection;
 };

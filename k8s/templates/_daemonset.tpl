@@ -13,6 +13,10 @@
 {{- if or (not (hasPrefix "dmgr-" $container.name)) (get $values.managers (trimPrefix "dmgr-" $container.name)) }}
 {{- $_ := set $container "image" (printf "%s:%s" $values.image.repository ($values.image.tag | default $.version)) }}
 {{- $_ := set $container "imagePullPolicy" $values.image.pullPolicy }}
+{{- if and (eq $container.name "netnsd") (not $values.probesFromPods) }}
+{{- $capabilities := $container.securityContext.capabilities }}
+{{- $_ := set $capabilities "add" (without $capabilities.add "NET_RAW") }}
+{{- end }}
 {{- include "netclaim.container" (dict "container" $container "values" $values) }}
 {{- $containers = append $containers $container }}
 {{- end }}

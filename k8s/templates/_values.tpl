@@ -7,6 +7,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- define "netclaim.defaults" }}
 {{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
   "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
+{{- $_ := set $defaults "probesFromPods" (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
 {{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "resources" "extraArgs" }}
 {{- $_ := set $defaults . dict }}
 {{- end }}

@@ -30,7 +30,7 @@ static const struct command commands[] = {
 		"the devices by NUMA node and physical function, as a tree", run_topology},
 	{"explain", "[NAME]", false, 0, 1u << OUTPUT_TABLE,
 		"where a device, claim or pod stands, and what it waits for", run_explain},
-	{"diagnose", "POD [PEER]", true, 0, 1u << OUTPUT_TABLE,
+	{"diagnose", "POD [PEER]", true, 0, 1u << OUTPUT_TABLE | TREES,
 		"why a pod has no traffic; PEER is 'to' or 'from' ADDRESS[:PORT]", run_diagnose},
 	{"watch", "[TABLE]", false, OPTION_RECONNECT, WATCH_FORMATS,
 		"the present rows, then each change as it happens", run_watch},

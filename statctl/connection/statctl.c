@@ -162,6 +162,30 @@ int statctl_call(struct statctl *s, enum api_method method, const void *request,
 	return a.failed ? -1 : 0;
 }
 
+size_t statctl_call_all(struct statctl *s, enum api_method method, size_t n, const void *const *requests,
+	void *const *results, struct err *err)
+{
+	cleanup_free struct answer *answers = xcalloc(n + 1, sizeof(*answers));
+	cleanup_free struct err *errors = xcalloc(n + 1, sizeof(*errors));
+	size_t failed = n;
+
+	if (ensure_connection(s, err) < 0)
+		return 0;
+	for (size_t i = 0; i < n; i++) {
+		answers[i] = (struct answer){api_method_info(method)->result, results[i], &errors[i], .came = !requests[i]};
+		if (requests[i])
+			(void)rpc_start(&s->loop, s->conn, method, requests[i], NULL, 0, on_answer, &answers[i]);
+	}
+	for (size_t i = n; i-- > 0;) {
+		while (!answers[i].came)
+			(void)uv_run(&s->loop, UV_RUN_ONCE);
+		if (answers[i].failed)
+			failed = i;
+	}
+	*err = errors[failed];
+	return failed;
+}
+
 struct watch {
 	const struct watcher *watcher;
 	struct err *err;

@@ -23,6 +23,9 @@ void statctl_init(struct statctl *s, const char *runtime_dir);
  * connect; the error includes advice for the user. */
 int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,
 	struct err *err);
+/* Makes a call for each request that is not NULL, all at once. Returns the index of the first one that has failed, or n. */
+size_t statctl_call_all(struct statctl *s, enum api_method method, size_t n, const void *const *requests,
+	void *const *results, struct err *err);
 /* Whether a later call may succeed: statd does not run, or has just ended. */
 bool statctl_is_away(const struct err *err);
 void statctl_pause(struct statctl *s, uint64_t ms);

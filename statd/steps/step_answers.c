@@ -36,8 +36,7 @@ static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
 	}
 }
 
-/* The addresses of all rows in the sandbox, sorted. `without` may be NULL. */
-static struct udp_answers answers_of_sandbox(
+struct udp_answers answers_of_sandbox(
 	const struct statd *s, const char *sandbox_id, const struct alloc_row *without)
 {
 	struct udp_answers all = {0};

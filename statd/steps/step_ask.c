@@ -297,8 +297,11 @@ void step_ask(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
 	struct device_alloc alloc = row_alloc(row);
+	const bool reads_children =
+		a->search.round == 1 && !a->search.doubt; /* once, while the hosts answer */
 	const struct device_ask request = {
-		.allocation = pool && pool->conflict_detection.v ? &alloc : NULL};
+		.allocation = pool && pool->conflict_detection.v ? &alloc : NULL,
+		.reads_children = {reads_children, reads_children}};
 
 	call_ask(g, a, API_DEVICE_ASK, request, NULL);
 }

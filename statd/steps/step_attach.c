@@ -167,24 +167,6 @@ static void take_change(
 	link_step_failed(g, a, &err, NULL, true);
 }
 
-/* No object of the API has the subnet of all pods. */
-static void add_cluster(
-	const struct goal *g, const struct alloc_row *row, struct device_attach *to)
-{
-	const struct strlist *configured = &g->s->config.spec.cluster_subnets;
-	const bool lacks_services = services_are_unknown(g->s);
-
-	strlist_add_all(&to->cluster_subnets, configured);
-	strlist_add_all(&to->cluster_subnets, &g->s->service_subnets.subnets);
-	list_service_addresses(g->s, &to->service_addresses);
-	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
-	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
-	FOR_EACH_ALLOC_ROW_WITH (other, &g->s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
-		if (other != row && other->attached_ms.set && config_has_routing(other->config))
-			LIST_ADD(&to->others,
-				(struct other_link){other->pod_if_name, other->config});
-}
-
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
 	step_answer_fn *on_answer)
 {
@@ -202,12 +184,10 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	request.may_be_there = (struct rec_bool){may_be_there, may_be_there};
 	request.change = row->change;
 	if (config_has_routing(row->config) || row->change)
-		add_cluster(g, row, &request);
+		attach_add_cluster(g->s, row, &request);
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
-	strlist_fini(&request.cluster_subnets);
-	strlist_fini(&request.service_addresses);
-	free(request.others.v);
+	attach_drop_cluster(&request);
 }
 
 static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)

@@ -65,6 +65,10 @@ void filter_see_link(
 		if (!strlist_has(&row->addresses, link->addresses.v[i]) &&
 			!has_address(options, link->addresses.v[i]))
 			row->filter->rules.v = row->filter->anti_spoofing.v = 0;
+	for (size_t i = 0; link->addresses.n > 0 && i < row->addresses.n; i++)
+		if (!strlist_has(&link->addresses, row->addresses.v[i]) &&
+			!has_address(options, row->addresses.v[i]))
+			row->filter->rules.v = 0;
 }
 
 /* --- results ------------------------------------------------------------------------------ */
@@ -184,31 +188,41 @@ static void list_links(const struct alloc_row *row, struct strlist *ret)
 		strlist_add(ret, bond_member_name(row->config->pod_if_name, i, member));
 }
 
-static void call_filter(struct goal *g, const struct allocation *a)
+void filter_request_init(
+	const struct statd *s, const struct alloc_row *row, struct filter_request *ret)
 {
-	const struct alloc_row *row = allocation_row(g, a);
 	const struct pool *pool =
-		pool_find(&g->s->config.spec.pools, row->logical_pool ? row->logical_pool : "");
-	struct packet_filter filters[NETNS_MAX_FILTERS];
-	char member[BOND_NAME_SIZE];
-	struct netns_filter request = {.name = filter_link_name(row, member),
-		.filters.v = filters,
-		.unbridged = unbridged_link(g->s, row)};
+		pool_find(&s->config.spec.pools, row->logical_pool ? row->logical_pool : "");
+	struct netns_filter *r = &ret->message;
 
+	*r = (struct netns_filter){.name = filter_link_name(row, ret->member),
+		.filters.v = ret->filters,
+		.unbridged = unbridged_link(s, row)};
 	if (pool && packet_filter_field(&pool->packets))
-		filters[request.filters.n++] = pool->packets;
+		ret->filters[r->filters.n++] = pool->packets;
 	if (row->config && packet_filter_field(&row->config->packets))
-		filters[request.filters.n++] = row->config->packets;
-	list_links(row, &request.links);
+		ret->filters[r->filters.n++] = row->config->packets;
+	list_links(row, &r->links);
 	/* a VRF's addresses are unknown outside of it, and its own packets do not come by the loopback */
 	if (!config_interface(row->config)->vrf) {
-		add_configured(
-			row_of_interface(g->s, row), MAX_LINK_ADDRESSES, &request.addresses);
-		strlist_add_all(&request.addresses, &row->addresses);
+		add_configured(row_of_interface(s, row), MAX_LINK_ADDRESSES, &r->addresses);
+		strlist_add_all(&r->addresses, &row->addresses);
 	}
-	call(g, a, API_NETNS_FILTER, &request, on_set);
-	strlist_fini(&request.addresses);
-	strlist_fini(&request.links);
+}
+
+void filter_request_fini(struct filter_request *request)
+{
+	strlist_fini(&request->message.addresses);
+	strlist_fini(&request->message.links);
+}
+
+static void call_filter(struct goal *g, const struct allocation *a)
+{
+	struct filter_request request;
+
+	filter_request_init(g->s, allocation_row(g, a), &request);
+	call(g, a, API_NETNS_FILTER, &request.message, on_set);
+	filter_request_fini(&request);
 }
 
 void step_filter(struct goal *g, struct allocation *a)
@@ -246,15 +260,15 @@ static bool has_autoconf(const struct alloc_row *row)
 	return is_on;
 }
 
-static void call_guard(struct goal *g, const struct allocation *a, step_answer_fn *on_answer)
+struct netns_guard guard_request(const struct statd *s, const struct alloc_row *own)
 {
-	const struct alloc_row *own = allocation_row(g, a), *row = row_of_interface(g->s, own);
+	const struct alloc_row *row = row_of_interface(s, own);
 	struct netns_guard request = {
 		.if_name = plan_if_name(row->config, row->prepared),
-		.anti_spoofing = {wanted_of(g->s, own).anti_spoofing.set, true},
+		.anti_spoofing = {wanted_of(s, own).anti_spoofing.set, true},
 		.autoconf = {has_autoconf(row), true},
 		.bits_per_s = filter_bandwidth(own),
-		.unbridged = unbridged_link(g->s, own),
+		.unbridged = unbridged_link(s, own),
 	};
 
 	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
@@ -263,10 +277,17 @@ static void call_guard(struct goal *g, const struct allocation *a, step_answer_f
 			strlist_add(&request.addresses,
 				row->config->neighbors.v[i].destination->text);
 	/* without source routing, the answers for all addresses in one subnet leave by one link */
-	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, own->pod_uid)
+	FOR_EACH_ROW (at, s, ALLOC_BY_POD, own->pod_uid)
 		if (*own->pod_uid && alloc_row_of(at) != row &&
 			str_equal(alloc_row_of(at)->logical_pool, own->logical_pool))
 			add_configured(alloc_row_of(at), NETNS_MAX_SOURCES, &request.addresses);
+	return request;
+}
+
+static void call_guard(struct goal *g, const struct allocation *a, step_answer_fn *on_answer)
+{
+	struct netns_guard request = guard_request(g->s, allocation_row(g, a));
+
 	call(g, a, API_NETNS_GUARD, &request, on_answer);
 	strlist_fini(&request.addresses);
 }

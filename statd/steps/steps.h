@@ -4,6 +4,7 @@
 /* The steps of an allocation (next_step.h), by the files that have them. The runner has removed
  * the step from those that are due before it calls the function. */
 
+#include "common/wire/api_netns.h"
 #include "statd/state_machine/goal.h"
 
 /* step_setup.c: on the host. A step for all does the same to each allocation that is as far. */
@@ -105,3 +106,19 @@ void dhcp_use_lease(struct goal *g, struct allocation *a);
 void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure);
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
+
+/* --- what the steps ask of netnsd, which a diagnosis compares with the pod ---------------- */
+
+struct filter_request {
+	struct netns_filter message; /* points into the other members */
+	struct packet_filter filters[NETNS_MAX_FILTERS];
+	char member[BOND_NAME_SIZE];
+};
+void filter_request_init(
+	const struct statd *s, const struct alloc_row *row, struct filter_request *ret);
+void filter_request_fini(struct filter_request *request);
+/* The caller frees its addresses. */
+struct netns_guard guard_request(const struct statd *s, const struct alloc_row *row);
+/* The addresses of all rows in the sandbox, sorted. `without` may be NULL. Free the result with rec_fini(). */
+struct udp_answers answers_of_sandbox(
+	const struct statd *s, const char *sandbox_id, const struct alloc_row *without);

@@ -302,3 +302,28 @@ void link_step_failed(struct goal *g, struct allocation *a, const struct err *er
 	if (is_worth_a_retry)
 		a->claim->chores |= DUE(STEP_UPDATE);
 }
+
+/* No object of the API has the subnet of all pods. */
+void attach_add_cluster(
+	const struct statd *s, const struct alloc_row *row, struct device_attach *to)
+{
+	const struct strlist *configured = &s->config.spec.cluster_subnets;
+	const bool lacks_services = services_are_unknown(s);
+
+	strlist_add_all(&to->cluster_subnets, configured);
+	strlist_add_all(&to->cluster_subnets, &s->service_subnets.subnets);
+	list_service_addresses(s, &to->service_addresses);
+	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
+	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
+	FOR_EACH_ALLOC_ROW_WITH (other, &s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
+		if (other != row && other->attached_ms.set && config_has_routing(other->config))
+			LIST_ADD(&to->others,
+				(struct other_link){other->pod_if_name, other->config});
+}
+
+void attach_drop_cluster(struct device_attach *request)
+{
+	strlist_fini(&request->cluster_subnets);
+	strlist_fini(&request->service_addresses);
+	free(request->others.v);
+}

@@ -28,7 +28,11 @@ bool services_are_unknown(const struct statd *s);
 /* Adds the spans of load balancer and external addresses that pods reach by eth0. An address that a pod of
  * this node has is left out, because the node may have no path to that pod. */
 void list_service_addresses(const struct statd *s, struct strlist *to);
-/* Whether the row's link has such an address, so that the list changes when the link comes or goes. */
+/* Adds the cluster's addresses and the pod's other links to the description of the row's link. The second function frees them. */
+void attach_add_cluster(
+	const struct statd *s, const struct alloc_row *row, struct device_attach *to);
+void attach_drop_cluster(struct device_attach *request);
+/* Whether the row's link has the address of a Service, so that the list above changes when the link comes or goes. */
 bool row_has_service_address(const struct statd *s, const struct alloc_row *row);
 
 /* The current step has put its part of row->change in force. */

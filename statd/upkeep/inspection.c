@@ -9,11 +9,15 @@
 #include "common/base/log.h"
 #include "statd/allocations/addresses.h"
 #include "statd/upkeep/findings.h"
+#include "statd/upkeep/follow.h"
 #include "statd/upkeep/settle.h"
 
 #define FIRST_PAUSE_MS 2000 /* between two announcements: RFC 5227, 1.1 */
 #define MOST_PAUSE_MS  60000
-#define MAX_TRIES      3 /* of one round, while a caller waits */
+#define MAX_PROBES     16 /* at the same time, without those of diagnoses: each is a process */
+#define PROBE_WAIT_MS                                                                          \
+	60000       /* for its turn and its answer; then the next round begins without it */
+#define MAX_TRIES 3 /* of one round, while a caller waits */
 
 /* Before each round after the first. */
 static const uint64_t round_pauses_ms[] = {300, 500, 700};
@@ -30,8 +34,11 @@ struct inspection {
 	bool is_resumed;    /* the claim's status may show a problem from before a restart */
 	uint64_t pause_ms;  /* before a repetition */
 	struct strmap rivals;
-	struct rpc_call *call; /* of diagnose; may be NULL */
-	char *destination;
+	struct inspection_order order; /* of a diagnosis; without done() there is none */
+	/* the probe from the pod's own link, between the first two rounds */
+	struct netns_probe question; /* has addresses while it waits for its turn */
+	struct rpc_pending *probe;
+	char *unasked; /* why it has failed */
 	unsigned
 		restarts; /* so far; the answer to a round from before the last one is ignored */
 	unsigned asked_at; /* restarts when the last round was sent */
@@ -48,20 +55,35 @@ static struct inspection *find_inspection(const struct statd *s, const char *key
 
 /* --- the life of an inspection ------------------------------------------------------------ */
 
-static void refuse_diagnosis(struct inspection *k, const struct err *err)
+static void end_order(
+	struct inspection *k, const struct link_findings *found, const struct err *err)
 {
-	if (k->call)
-		rpc_reply_err(take_ptr(k->call), err);
+	const struct inspection_order order = k->order;
+
+	k->order = (struct inspection_order){0};
+	if (order.done)
+		order.done(order.ctx, found, err);
+}
+
+static void send_waiting_probes(struct statd *s);
+
+static void cancel_probe(struct inspection *k)
+{
+	strlist_fini(&k->question.addresses);
+	if (!k->probe)
+		return;
+	rpc_cancel(take_ptr(k->probe));
+	send_waiting_probes(k->s);
 }
 
 static void inspection_free(struct inspection *k)
 {
-	if (k->call)
-		rpc_call_drop(k->call);
+	end_order(k, NULL, NULL);
+	cancel_probe(k);
 	(void)retry_cancel(&k->s->goals.retries, &k->retry);
 	DL_DELETE(k->s->goals.inspections, k);
 	strmap_fini(&k->rivals);
-	free(k->destination);
+	free(k->unasked);
 	free(k->key);
 	free(k);
 }
@@ -81,15 +103,16 @@ static void on_round_due(struct retry *retry)
 	if (!row_can_be_inspected(k->s, row)) {
 		(void)err_set(
 			&err, ERR_CONFLICT, "the device is not attached to a running pod");
-		refuse_diagnosis(k, &err);
+		end_order(k, NULL, &err);
 		inspection_free(k);
 		return;
 	}
 	if (retry->attempts >= MAX_TRIES) {
 		(void)err_set(&err, ERR_DEADLINE,
 			"netnsd or the device's manager does not answer: see 'statctl status'");
-		refuse_diagnosis(k, &err);
+		end_order(k, NULL, &err);
 	}
+	cancel_probe(k);
 	k->is_due = true;
 	settle_soon(k->s, row->claim_uid)->chores |= DUE(STEP_INSPECT);
 	retry_later(&k->s->goals.retries, retry, PEER_NONE, RETRY_NO_LIMIT);
@@ -114,6 +137,7 @@ static struct inspection *inspect_anew(struct statd *s, const char *key, uint64_
 		DL_APPEND(s->goals.inspections, k);
 	}
 	k->restarts++;
+	cancel_probe(k);
 	k->is_announcing = false;
 	schedule_round(k, 0, delay_ms);
 	return k;
@@ -156,36 +180,88 @@ void inspection_see_carriers(struct statd *s)
 	}
 }
 
-static const char *or_empty(const char *text)
+bool inspection_order(struct statd *s, const char *key, const struct inspection_order *order)
 {
-	return text ? text : "";
+	const struct inspection *k = find_inspection(s, key);
+
+	if (s->stopping || (k && k->order.done))
+		return false;
+	inspect_anew(s, key, 0)->order = *order;
+	return true;
 }
 
-void inspection_diagnose(
-	void *statd, struct rpc_call *call, const void *request, int *fds UNUSED)
-{
-	const struct diagnose_request *r = request;
-	struct statd *s = statd;
-	const struct table_row *found = NULL;
-	struct inspection *k;
-	struct err err;
+/* --- the probe from the pod's own link ---------------------------------------------------- */
 
-	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, r->claim_uid)
-		if (str_equal(alloc_row_of(at)->device_name, r->device) &&
-			str_equal(or_empty(alloc_row_of(at)->share_id), or_empty(r->share_id)))
-			found = at;
-	k = found ? find_inspection(s, found->key) : NULL;
-	if (!found || s->stopping || (k && k->call)) {
-		(void)err_set(&err, found ? ERR_BUSY : ERR_NOT_FOUND,
-			found ? "device %s is being checked already: try again in two seconds"
-			      : "the claim does not have device %s",
-			r->device);
-		rpc_reply_err(call, &err);
-		return;
-	}
-	k = inspect_anew(s, found->key, 0);
-	k->call = call;
-	str_replace(&k->destination, r->destination);
+static void on_probed(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	const struct device_ask_result *r = result;
+	struct inspection *k = ctx;
+
+	k->probe = NULL;
+	if (err)
+		k->unasked = xstrdup(err->kind == ERR_NO_METHOD ? "netnsd is older than statd"
+								: err->message);
+	for (size_t i = 0; !err && i < r->answers.n; i++)
+		strmap_set(&k->rivals, r->answers.v[i].key, r->answers.v[i].value);
+	schedule_round(k, 1, round_pauses_ms[0] - (err ? 0 : PROBE_LISTEN_MS));
+	send_waiting_probes(k->s);
+}
+
+/* Returns false if the link has left its pod. Its next round then ends the inspection. */
+static bool send_probe(struct inspection *k)
+{
+	const struct alloc_row *row = table_get(k->s->tables.allocations, k->key);
+	const int netns_fd = row_can_be_inspected(k->s, row)
+				     ? sandbox_netns(&k->s->sandboxes, row->sandbox_id)
+				     : -1;
+
+	if (netns_fd >= 0)
+		k->probe = rpc_start(k->s->loop, peer_conn(&k->s->peers, PEER_NETNSD),
+			API_NETNS_PROBE, &k->question, &netns_fd, 0, on_probed, k);
+	else
+		schedule_round(k, 0, 0);
+	strlist_fini(&k->question.addresses);
+	return netns_fd >= 0;
+}
+
+static void send_waiting_probes(struct statd *s)
+{
+	size_t n = 0;
+
+	for (const struct inspection *k = s->goals.inspections; k; k = k->next)
+		n += k->probe != NULL;
+	for (struct inspection *k = s->goals.inspections; k && !s->stopping; k = k->next)
+		if (k->question.addresses.n > 0 && (n < MAX_PROBES || k->order.done))
+			n += send_probe(k);
+}
+
+/* The members of a bond may answer with their own MAC addresses. Returns why no host is asked, or NULL. */
+static const char *why_not_asked(const struct statd *s, const struct alloc_row *row)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+
+	if (config_is_member(row->config))
+		return "the answers of a bond's own members look like those of other hosts";
+	return pool && pool->conflict_detection.set && !pool->conflict_detection.v
+		       ? "the network has conflictDetection: false"
+		       : NULL;
+}
+
+/* The node's requests reach neither other subnets nor the macvlans on its own link, so the pod's link asks, too. It asks only
+ * for addresses of the allocation. */
+static void end_first_round(
+	struct inspection *k, const struct alloc_row *row, const struct link_findings *found)
+{
+	strmap_fini(&k->rivals);
+	str_replace(&k->unasked, why_not_asked(k->s, row));
+	k->question.ifindex = found->ifindex;
+	for (size_t i = 0; found->is_asked_by_node.set && i < found->addresses.n; i++)
+		if (strlist_has(&row->addresses, found->addresses.v[i]))
+			strlist_add(&k->question.addresses, found->addresses.v[i]);
+	if (!found->ifindex.set && !k->unasked)
+		k->unasked = xstrdup("the device's manager is older than statd");
+	schedule_round(k, 1, k->question.addresses.n > 0 ? PROBE_WAIT_MS : round_pauses_ms[0]);
+	send_waiting_probes(k->s);
 }
 
 /* --- the findings ------------------------------------------------------------------------- */
@@ -204,10 +280,17 @@ static bool is_rival_host(const struct statd *s, const struct alloc_row *row,
 static void keep_rivals(
 	struct inspection *k, const struct alloc_row *row, const struct link_findings *found)
 {
-	strmap_fini(&k->rivals);
-	LIST_FOR_EACH (const struct strmap_entry, rival, &found->rivals)
-		if (is_rival_host(k->s, row, found, rival->key, rival->value))
-			strmap_set(&k->rivals, rival->key, rival->value);
+	struct strmap probed = k->rivals;
+	const struct strmap *sources[] = {&probed, &found->rivals};
+
+	k->rivals = (struct strmap){0};
+	for (size_t i = 0; i < ARRAY_SIZE(sources); i++)
+		LIST_FOR_EACH (const struct strmap_entry, rival, sources[i])
+			if (is_rival_host(k->s, row, found, rival->key, rival->value))
+				strmap_set(&k->rivals, rival->key, rival->value);
+	strmap_fini(&probed);
+	if (found->is_asked_by_node.v)
+		str_replace(&k->unasked, NULL);
 }
 
 /* The link may have lost the address since the question. */
@@ -272,9 +355,8 @@ static void end_rounds(struct goal *g, struct allocation *a, struct inspection *
 	struct link_findings answer = *found;
 
 	answer.rivals = k->rivals;
-	if (k->call)
-		rpc_reply(take_ptr(k->call), &answer, NULL);
-	str_replace(&k->destination, NULL);
+	answer.unasked = k->unasked;
+	end_order(k, &answer, NULL);
 	if (has_problem) {
 		schedule_round(k, 0, k->pause_ms);
 		k->pause_ms = MIN(2 * k->pause_ms, MOST_PAUSE_MS);
@@ -297,7 +379,7 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 	if (err) {
 		LOG(DEBUG, FIELDS(F("claim", a->claim->uid), F("err", err->message)),
 			"a link cannot be inspected");
-		refuse_diagnosis(k, err);
+		end_order(k, NULL, err);
 	}
 	if (k->is_announcing || (err && err->kind == ERR_NO_METHOD)) {
 		inspection_free(k);
@@ -307,20 +389,13 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 		return;
 	if (k->round == 1)
 		keep_rivals(k, allocation_row(g, a), found);
-	if (k->round == 0 || (found->router_answers.set && !found->router_answers.v &&
-				     k->round < ARRAY_SIZE(round_pauses_ms)))
+	if (k->round == 0)
+		end_first_round(k, allocation_row(g, a), found);
+	else if (found->router_answers.set && !found->router_answers.v &&
+		 k->round < ARRAY_SIZE(round_pauses_ms))
 		schedule_round(k, k->round + 1, round_pauses_ms[k->round]);
 	else
 		end_rounds(g, a, k, found);
-}
-
-/* The members of a bond may answer with their own MAC addresses. */
-static bool asks_for_rivals(const struct statd *s, const struct alloc_row *row)
-{
-	const struct address_pool *pool = row_address_pool(s, row);
-
-	return !config_is_member(row->config) &&
-	       !(pool && pool->conflict_detection.set && !pool->conflict_detection.v);
 }
 
 void step_inspect(struct goal *g, struct allocation *a)
@@ -329,6 +404,9 @@ void step_inspect(struct goal *g, struct allocation *a)
 	struct inspection *k = find_inspection(g->s, a->key);
 	struct device_alloc alloc = row_alloc_with_place(row);
 	struct device_inspect request = {.allocation = &alloc, .if_name = row->pod_if_name};
+	struct device_attach description = {.allocation = &alloc,
+		.if_name = plan_if_name(row->config, row->prepared),
+		.sandbox_id = row->sandbox_id};
 	int fds[2];
 
 	if (!k || !k->is_due)
@@ -337,9 +415,16 @@ void step_inspect(struct goal *g, struct allocation *a)
 	request.round = (struct rec_int){k->round, true};
 	request.announces = (struct rec_bool){k->is_announcing, true};
 	request.asks_rivals =
-		(struct rec_bool){k->round <= 1 && asks_for_rivals(g->s, row), true};
-	request.destination = k->destination;
+		(struct rec_bool){k->round <= 1 && !why_not_asked(g->s, row), true};
+	request.destination = k->order.destination;
+	if (k->order.done && k->round > 0) {
+		attach_add_cluster(g->s, row, &description);
+		request.description = &description;
+		request.mac = row->mac;
+		request.connection = k->order.connection;
+	}
 	allocation_fds(g, a, fds);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_INSPECT, &request, &fds[1],
 		on_inspected);
+	attach_drop_cluster(&description);
 }

@@ -6,12 +6,13 @@
  * changes, and for `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the
  * same address, a router that answers the node but not the pod, and a port that STP blocks.
  *
- *	ask ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
+ *	ask ─▶ probe from the pod ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
  *
  * Each round is a step of a settle, and the pauses are outside of any goal, so no call for the claim
  * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
  */
 
+#include "common/wire/api_diagnosis.h"
 #include "statd/state_machine/goal.h"
 
 /* For the copy of a row whose link is new in its pod. */
@@ -22,5 +23,15 @@ void inspection_resume(struct statd *s, const char *key);
 void inspection_see_carriers(struct statd *s);
 step_fn step_inspect;
 
-/* Serves the method diagnose. */
-void inspection_diagnose(void *statd, struct rpc_call *call, const void *request, int *fds);
+/* Gets the findings, or the reason for their lack. Both are NULL if statd ends. */
+typedef void inspection_done_fn(
+	void *ctx, const struct link_findings *found, const struct err *err);
+struct inspection_order {
+	const char *destination;       /* may be NULL */
+	struct connection *connection; /* likewise */
+	inspection_done_fn *done;
+	void *ctx;
+};
+/* Inspects a link now, and compares it with its description. The order's members must last until done() is called. Returns
+ * false if another order for the link is under way. */
+bool inspection_order(struct statd *s, const char *key, const struct inspection_order *order);

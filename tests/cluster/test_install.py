@@ -183,6 +183,21 @@ def pods(*options):
     return found
 
 
+@pytest.mark.parametrize(
+    ("options", "has_it"),
+    [
+        ((), True),
+        (("--set", "probesFromPods=false"), False),
+        (("--api-versions", "security.openshift.io/v1"), False),
+        (("--api-versions", "security.openshift.io/v1", "--set", "probesFromPods=true"), True),
+    ],
+)
+def test_net_raw_of_netnsd(options, has_it):
+    """An SCC from an earlier release would refuse the pods."""
+    netnsd = containers(rendered(*options))["netnsd"]
+    assert ("NET_RAW" in netnsd["securityContext"]["capabilities"]["add"]) == has_it
+
+
 def test_pull_secrets():
     for pod in pods("--set", "imagePullSecrets[0].name=one,imagePullSecrets[1].name=two").values():
         assert pod["imagePullSecrets"] == [{"name": "one"}, {"name": "two"}]

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <string.h>
 
-#include "statctl/commands/diagnose_peer.h"
+#include "statctl/diagnosis/diagnose_peer.h"
 #include "tests/fuzz/fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

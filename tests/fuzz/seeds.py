@@ -461,6 +461,34 @@ def dhcp():
     write("dhcp", "packet", ip[:10] + struct.pack(">H", 0xffff - total) + ip[12:] + udp)
 
 
+def ruleset():
+    """The numbers are those of linux/netfilter/nf_tables.h."""
+    def attr(kind, value):
+        data = value.encode() + b"\0" if isinstance(value, str) else struct.pack(">I", value) if isinstance(value, int) else value
+        return struct.pack("=HH", 4 + len(data), kind) + data + bytes(-len(data) % 4)
+
+    def message(kind, *attrs):
+        body = bytes([1, 0, 0, 0]) + attr(1, "t") + b"".join(attrs)
+        return struct.pack("=IHHII", 16 + len(body), 10 << 8 | kind, 0, 0, 0) + body
+
+    def rule(chain, *expressions):
+        listed = (attr(1, attr(1, name) + attr(2, b"".join(attr(*each) for each in attrs.items()))) for name, attrs in expressions)
+        return message(6, attr(2, chain), attr(4, b"".join(listed)))
+
+    def verdict(code, *chain):
+        return "immediate", {1: 0, 2: attr(2, attr(1, code & 0xffffffff) + b"".join(attr(2, name) for name in chain))}
+
+    port, two = ("payload", {1: 1, 2: 2, 3: 2, 4: 2}), attr(1, b"\0P")
+    head = message(0) + message(9, attr(2, "s"), attr(5, 2)) + message(3, attr(3, "other"))
+    head += b"".join(message(3, attr(3, name), attr(4, attr(1, hook) + attr(2, 0)), attr(5, 0)) for name, hook in (("in", 1), ("out", 3)))
+    write("ruleset", "ports", head + rule("out", port, ("range", {1: 1, 2: 0, 3: two, 4: two}), verdict(-3, "other")) +
+          rule("other", port, ("lookup", {1: "s", 2: 1}), verdict(1)) + rule("in", port, ("lookup", {1: "s", 2: 1, 3: 0})))
+    state = ("ct", {1: 1, 2: 0}), ("bitwise", {1: 1, 2: 1, 3: 2, 4: two, 5: two}), ("cmp", {1: 1, 2: 1, 3: two})
+    matches = [("match", {1: name, 2: revision, 3: bytes(48)}) for name, revision in (("tcp", 0), ("multiport", 1), ("conntrack", 3))]
+    write("ruleset", "iptables", head + rule("in", *state, verdict(1)) + b"".join(rule("out", match, ("target", {1: "REJECT"})) for match in matches) +
+          rule("out", ("meta", {1: 1, 2: 7}), ("fib", {1: 2, 2: 3, 3: 1}), verdict(-4, "other")))
+
+
 if __name__ == "__main__":
-    for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp):
+    for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp, ruleset):
         make()

@@ -88,7 +88,7 @@ def test_diagnose_checks_the_filter_of_the_other_pod(cluster, upgrade):
     name, other = cluster.pods_of("peer")
     own, closed = cluster.address_of(name), DNS["address"].partition("/")[0]
     shown = plugin(cluster, f"diagnose {name} from {cluster.address_of(other)}:80")
-    assert f"is the pod default/{other}" in shown and shown.count("No fault was found.") == 2
+    assert f"is the pod default/{other}" in shown and shown.count("No fault was found") == 2
     upgrade(DNS | {"ingress": [{"ports": [{"port": 53}]}]})
     create_pod(cluster, "closed", "dns")
     lan_pods.wait_running(cluster, "closed")

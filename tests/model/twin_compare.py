@@ -5,6 +5,7 @@ netclaim has no signal for "all changes are applied". So a pod may differ until 
 twin is replaced meanwhile, in case it has started before netclaim knew of the last change.
 """
 
+import json
 import time
 
 from twin_reach import reach_of
@@ -12,6 +13,8 @@ from twin_scene import Difference
 from twin_view import differences, links_of, view_of
 
 TWIN_SECONDS = 1.5  # after which a twin that differs is replaced
+DIAGNOSED = 4  # of so many pods that are compared, one is also diagnosed
+COMPARISONS = ("settings", "routing", "sysctls", "nftables")
 FIRST_SILENCE, LAST_SILENCE = 0.05, 0.4  # seconds after which a probe counts as unanswered
 
 
@@ -54,6 +57,14 @@ def compare_with_one_twin(scene, pod, silence):
     return found
 
 
+def false_differences(scene, pod):
+    """The pod is as a new one, so statctl diagnose must find no difference from its description."""
+    done = scene.node.run_statctl("-o", "json", "diagnose", pod.use.sandbox["podUID"])
+    devices = json.loads(done.stdout)["devices"] if done.stdout else []
+    checks = [check for device in devices for check in device["checks"]]
+    return [c["message"] for c in checks if c["check"] in COMPARISONS and c["result"] == "bad"]
+
+
 def compare_pod(scene, name, pod):
     deadline, silence = scene.deadline(), FIRST_SILENCE
     scene.comes_true(lambda: scene.is_attached(pod) and scene.node.proxy.quiet(), deadline)
@@ -64,6 +75,13 @@ def compare_pod(scene, name, pod):
         if time.monotonic() > deadline:
             raise Difference(f"pod {name} in {pod.networks} differs from a new pod", found)
         silence = min(2 * silence, LAST_SILENCE)
+    while scene.counts["pods compared"] % DIAGNOSED == 0 and (
+        found := false_differences(scene, pod)
+    ):
+        if time.monotonic() > deadline:
+            raise Difference(
+                f"pod {name} is as a new pod, but diagnose disagrees", {"shown": found}
+            )
 
 
 def check_loss_is_reported(scene, name, pod):

@@ -16,7 +16,9 @@
 #include <strings.h>
 #include <sys/random.h>
 
+#include "common/manager/origin/link_mark.h"
 #include "common/netdev/links/nl_bridge.h"
+#include "common/netdev/links/nl_far_child.h"
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 
@@ -106,8 +108,9 @@ static bool is_empty_bridge(struct nl *host, const struct link_info *link)
 	       nl_bridge_has_ports(host, link, &unknown) == 0;
 }
 
-int link_ask_on_host(struct nl *host, const struct node_net *net, const char *uplink,
-	const struct device_ask *ask, struct device_ask_result *ret, struct err *err)
+int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
+	const char *uplink, const struct device_ask *ask, struct device_ask_result *ret,
+	struct err *err)
 {
 	for (size_t i = 0; i < ask->addresses.n; i++) {
 		const char *address = ask->addresses.v[i];
@@ -120,8 +123,57 @@ int link_ask_on_host(struct nl *host, const struct node_net *net, const char *up
 			rc = ask_by(host, &link, ask, address, ret, err);
 		if (rc < 0)
 			return err_wrap(err, "asking for %s", address);
+		if (rc == 0 && ask->reads_children.v)
+			link_ask_children(
+				host, host_netns_fd, link.ifindex, address, &ret->answers);
 	}
 	return 0;
+}
+
+bool link_ask_is_possible_on_host(
+	struct nl *host, const struct node_net *net, const char *address)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err unknown;
+
+	return find_near_link(host, net, address, &link, &unknown) == 0 &&
+	       link.flags & LINK_CARRIER;
+}
+
+/* --- children of the node's links --------------------------------------------------------- */
+
+#define CHILD_SEARCH_MS 20 /* for one address; other pods wait meanwhile */
+
+struct child_search {
+	uint32_t parent;
+	const char *address;
+	struct strmap *answers;
+};
+
+/* statd knows the addresses of netclaim's own links, and a marked one may be that of a pod that has just ended. */
+static bool on_far_holder(void *ctx, const struct link_info *child)
+{
+	const struct child_search *s = ctx;
+
+	if (child->far_lower != s->parent || !child->up || link_is_marked(child) ||
+		(!str_equal(child->kind, "macvlan") && !str_equal(child->kind, "ipvlan")))
+		return false;
+	strmap_set(s->answers, s->address, child->mac);
+	return true;
+}
+
+void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
+	struct strmap *answers)
+{
+	struct child_search s = {(uint32_t)parent, address, answers};
+	const struct far_child_search search = {.address = ip_prefix_from(address),
+		.max_ms = CHILD_SEARCH_MS,
+		.each = on_far_holder,
+		.ctx = &s};
+	struct err ignored;
+
+	if (!strmap_get(answers, address))
+		(void)nl_far_child_search(host, host_netns_fd, &search, &ignored);
 }
 
 /* --- alone -------------------------------------------------------------------------------- */

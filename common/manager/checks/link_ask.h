@@ -11,8 +11,16 @@
 
 /* Asks by the node's link that is in each address's subnet, or else by uplink, which may be NULL.
  * *ret is zeroed. */
-int link_ask_on_host(struct nl *host, const struct node_net *net, const char *uplink,
-	const struct device_ask *ask, struct device_ask_result *ret, struct err *err);
+int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
+	const char *uplink, const struct device_ask *ask, struct device_ask_result *ret,
+	struct err *err);
+/* Whether the node has a link with a carrier in the address's subnet. */
+bool link_ask_is_possible_on_host(
+	struct nl *host, const struct node_net *net, const char *address);
+/* The kernel does not pass a parent's ARP requests to its macvlans and ipvlans. So this looks for the address on those
+ * that other programs have put into namespaces, and adds the one that has it to the answers. */
+void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
+	struct strmap *answers);
 /* Asks by the link ask->if_name, which is up, has no address and is alone in its namespace. */
 int link_ask_alone(struct nl *nl, const struct device_ask *ask, struct device_ask_result *ret,
 	struct err *err);

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/checks/link_inspect.h"
 
-#include <limits.h>
-#include <linux/rtnetlink.h>
 #include <strings.h>
 
 #include "common/manager/checks/link_ask.h"
+#include "common/manager/checks/link_differences.h"
+#include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/links/nl_neighbor.h"
-#include "common/netdev/links/nl_route.h"
 #include "common/record/check.h"
 #include "common/wire/api.h"
 
@@ -61,12 +60,15 @@ static struct ip_prefix router_of_address(
 		       : (struct ip_prefix){0};
 }
 
-/* Of the first address that the link has now, and that has a router. The pod or the node may be the router itself. */
+/* Of the first address that the link has now, and that has a router. The destination's family comes first. The pod or the
+ * node may be the router itself. */
 static struct ip_prefix find_link_router(
 	const struct link_inspection *k, const struct strlist *present)
 {
 	const struct interface_options *options =
 		config_interface(k->request->allocation->config);
+	const unsigned wanted_bits = ip_prefix_from(k->request->destination).bits;
+	struct ip_prefix best = {0};
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
 		const struct ip_prefix address = option->address->prefix;
@@ -74,10 +76,12 @@ static struct ip_prefix find_link_router(
 
 		if (router.bits && strlist_has(present, ip_prefix_text(&address).s) &&
 			!ip_address_equal(&router, &address) &&
-			!ip_set_has(&k->node->addresses, ip_of(&router)))
-			return router;
+			!ip_set_has(&k->node->addresses, ip_of(&router)) &&
+			(!best.bits ||
+				(best.bits != wanted_bits && router.bits == wanted_bits)))
+			best = router;
 	}
-	return (struct ip_prefix){0};
+	return best;
 }
 
 /* A known host is asked by unicast, so that its entry stays in use meanwhile. */
@@ -141,83 +145,64 @@ static int ask_router(const struct link_inspection *k, const struct link_info *l
 
 /* --- other hosts with the same address ---------------------------------------------------- */
 
-/* A link cannot ask for an address that it has, so the node asks, in its own subnets. The link's own answer does not count. */
+/* The answer to an ARP probe names no IP address of its receiver, so for an ipvlan it goes to the parent. The parent gets
+ * an empty neighbor entry before the probe, which the kernel fills from the answer. */
+static int listen_on_parent(const struct link_inspection *k, const struct link_info *link,
+	const char *address, struct strmap *answers, struct err *err)
+{
+	const struct link_neighbor own = {.address = ip_prefix_from(address)};
+	const int parent = (int)link->far_lower;
+	struct neighbor_entry entry;
+
+	if (nl_neighbor_get(k->host, parent, &own.address, &entry, err) < 0)
+		return -1;
+	if (entry.is_static)
+		return 0;
+	if (k->request->round.v > 0 && *entry.mac && strcasecmp(entry.mac, link->mac) != 0)
+		strmap_set(answers, address, entry.mac);
+	if (nl_neighbor_remove(k->host, parent, &own, err) < 0)
+		return -1;
+	return k->request->round.v > 0 ? 0
+				       : nl_neighbor_expect(k->host, parent, &own.address, err);
+}
+
+/* The node asks in its own subnets, and the link's own answer does not count. The link itself asks by netns.probe. An ipvlan
+ * has the MAC address of its siblings, so their answers cannot be told from its own. */
 static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
 	struct link_findings *to, struct err *err)
 {
-	const struct interface_options *options =
-		config_interface(k->request->allocation->config);
-	struct device_ask ask = {.is_first = known(k->request->round.v == 0),
-		.is_last = known(k->request->round.v > 0)};
+	const struct device_config *config = k->request->allocation->config;
+	const bool is_ipvlan = str_equal(link->kind, "ipvlan") && link->far_lower,
+		   is_first = k->request->round.v == 0;
+	struct device_ask ask = {.is_first = known(is_first), .is_last = known(!is_first)};
 	struct device_ask_result result = {0};
-	int rc;
+	int rc = 0;
 
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (!config_withholds(k->request->allocation->config, option->address))
-			strlist_add(&ask.addresses, option->address->text);
-	rc = link_ask_on_host(k->host, k->node, NULL, &ask, &result, err);
-	for (size_t i = 0; i < result.answers.n; i++)
-		if (strcasecmp(result.answers.v[i].value, link->mac) != 0)
-			strmap_set(&to->rivals, result.answers.v[i].key,
-				result.answers.v[i].value);
+	to->is_asked_by_node = known(config_interface(config)->addresses.n > 0);
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		const char *address = option->address->text;
+
+		if (config_withholds(config, option->address))
+			continue;
+		if (link_ask_is_possible_on_host(k->host, k->node, address))
+			strlist_add(&ask.addresses, address);
+		else if (is_ipvlan && !rec_ip_is_v6(option->address) && rc == 0)
+			rc = listen_on_parent(k, link, address, &to->rivals, err);
+		to->is_asked_by_node.v &= strlist_has(&ask.addresses, address);
+		if (!is_first && link->far_lower && (is_ipvlan || k->request->description))
+			link_ask_children(k->host, k->host_netns_fd, (int)link->far_lower,
+				address, &to->rivals);
+	}
+	if (rc == 0)
+		rc = link_ask_on_host(
+			k->host, k->host_netns_fd, k->node, NULL, &ask, &result, err);
+	LIST_FOR_EACH (const struct strmap_entry, answer, &result.answers)
+		if (strcasecmp(answer->value, link->mac) != 0)
+			strmap_set(&to->rivals, answer->key, answer->value);
 	rec_fini(api_method_info(API_DEVICE_ASK)->result, &result);
 	strlist_fini(&ask.addresses);
 	return rc;
-}
-
-/* --- the route ---------------------------------------------------------------------------- */
-
-/*
- * Whether an address is probably that of another pod of this node. own: the pod's address in the cluster.
- * Flannel has the node's pods on one bridge, and Calico gives each a veth with a route. Cilium sends to
- * the pods of all nodes by a gateway that is the node itself, and gives each node a /24 or /120.
- */
-static bool is_local_pod(const struct link_inspection *k, const struct ip_prefix *address,
-	const struct ip_prefix *own)
-{
-	cleanup_link_info struct link_info way = {0};
-	struct ip_prefix near = *own;
-	struct link_route route, to_own;
-	struct err ignored;
-
-	if (!own->bits || !nl_route_look_up(k->host, address, &route) ||
-		route.type != RTN_UNICAST)
-		return false;
-	near.length = near.bits - CHAR_BIT;
-	if (route.gateway.bits)
-		return ip_set_has(&k->node->addresses, ip_of(&route.gateway)) &&
-		       ip_prefix_has(&near, address);
-	if (nl_route_look_up(k->host, own, &to_own) && to_own.ifindex == route.ifindex)
-		return true;
-	return !ip_set_has(&k->node->subnets, ip_of(address)) &&
-	       nl_link_get_by_index(k->host, route.ifindex, &way, &ignored) == 0 &&
-	       str_equal(way.kind, "veth");
-}
-
-static int look_up_destination(const struct link_inspection *k, const struct link_info *link,
-	struct link_findings *to, struct err *err)
-{
-	const struct ip_prefix destination = ip_prefix_from(k->request->destination);
-	cleanup_link_info struct link_info way = {0};
-	struct neighbor_entry entry;
-	struct link_route route;
-
-	to->is_node = known(ip_set_has(&k->node->addresses, ip_of(&destination)));
-	if (!nl_route_look_up(k->pod, &destination, &route))
-		return 0;
-	if (nl_link_get_by_index(k->pod, route.ifindex, &way, err) < 0)
-		return -1;
-	to->route_link = xstrdup(way.name);
-	str_sanitize(to->route_link);
-	to->route_gateway = text_of(&route.gateway);
-	to->route_is_own = known(route.ifindex == link->ifindex);
-	to->is_local_pod = known(route.type == RTN_UNICAST && !to->route_is_own.v &&
-				 is_local_pod(k, &destination, &route.source));
-	if (nl_neighbor_get(k->pod, route.ifindex,
-		    route.gateway.bits ? &route.gateway : &destination, &entry, err) < 0)
-		return -1;
-	to->next_hop_is_silent = known(entry.exists && !entry.is_static && !*entry.mac);
-	return 0;
 }
 
 /* --- the link ----------------------------------------------------------------------------- */
@@ -335,8 +320,16 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	read_port(k->host, &link, &port);
 	ret->has_carrier = known(link.flags & LINK_CARRIER && port.port_block != PORT_DISABLED);
 	if (nl_address_list_all(k->pod, link.ifindex, &addresses, err) < 0 ||
-		(r->destination && look_up_destination(k, &link, ret, err) < 0))
+		(r->destination && link_ways_find(k, &link, &addresses, ret, err) < 0))
 		return -1;
+	if (r->description)
+		link_differences_find(k, &link, &addresses, ret);
+	ret->ifindex = (struct rec_int){link.ifindex, true};
+	if (link.flags & IFF_NOARP)
+		ret->lacks_arp = known(true);
+	for (int mode = 0; mode < LINK_XDP_MAX; mode++)
+		if (link.xdp[mode])
+			ret->has_xdp = known(true);
 	link_address_texts(&addresses, &ret->addresses);
 	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
 	ret->other_subnet = find_other_subnet(k->node, lan_of(&link, &port), &ret->addresses);
@@ -345,7 +338,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	if (port.port_block == PORT_BLOCKED_BY_STP)
 		ret->is_stp_blocked = known(true);
 	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
-		link.flags & IFF_NOARP || !r->allocation->config)
+		ret->lacks_arp.v || !r->allocation->config)
 		return 0;
 	if (r->announces.v)
 		return announce_again(k->pod, link.ifindex, &addresses, err);

@@ -5,17 +5,10 @@
  * One round of device.inspect: reads a link in its pod, and asks its router and the hosts that may have its
  * addresses. Nothing here waits; each round reads the answers to the earlier ones.
  *
- * The addresses that are asked for come from the allocation and the node, never from the pod or the caller.
+ * The addresses that packets are sent for come from the allocation and the node, never from the pod or the caller.
  */
 
-#include "common/manager/node/node_net.h"
-#include "common/wire/api_manager.h"
-
-struct link_inspection {
-	struct nl *pod, *host;
-	const struct node_net *node;
-	const struct device_inspect *request;
-};
+#include "common/manager/checks/inspection.h"
 
 /* *ret is zeroed. */
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err);

@@ -36,10 +36,6 @@
 #define FIRST_NODE_PORT 30000
 #define LAST_NODE_PORT  32767
 
-/* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
-#define GUESSED_LENGTH_IPV4 16
-#define GUESSED_LENGTH_IPV6 48
-
 static const struct ip_prefix any; /* as the source or destination of a rule */
 
 /* One family of one claimed link. */

@@ -14,6 +14,10 @@
 #include "common/netdev/links/pod_marks.h"
 #include "common/parameters/link_options.h"
 
+/* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
+#define GUESSED_LENGTH_IPV4 16
+#define GUESSED_LENGTH_IPV6 48
+
 /* What a link's routes may take away. All borrowed. */
 struct link_cluster {
 	const struct node_net *node; /* up to date; NULL: nothing is kept */

@@ -177,6 +177,27 @@ static int apply_plan(const struct pod_routing *pod, const struct route_list *pr
 	return replaces;
 }
 
+static void compare_with_plan(const struct pod_routing *pod, const struct route_list *present,
+	const struct cluster_plan *plan, struct plan_lacks *to)
+{
+	const size_t n_before = to->rules.n;
+	size_t n_present = 0;
+
+	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules)
+		if (!has_rule(&pod->rules, rule))
+			LIST_ADD(&to->rules, *rule);
+	LIST_FOR_EACH (const struct link_rule, rule, &pod->rules)
+		n_present += rule->proto == CLUSTER_PROTO;
+	to->is_disordered |= to->rules.n == n_before && n_present == plan->rules.n &&
+			     !has_rules(&pod->rules, &plan->rules);
+	LIST_FOR_EACH (const struct link_route, planned, &plan->routes) {
+		const struct link_route route = with_own_metric(*planned);
+
+		if (!cluster_plan_has_route(present, &route))
+			LIST_ADD(&to->routes, route);
+	}
+}
+
 /* --- the links of a pod ------------------------------------------------------------------- */
 
 struct pod_links {
@@ -255,19 +276,21 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 }
 
 static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
-	const struct pod_links *links, struct err *err)
+	const struct pod_links *links, struct plan_lacks *lacks, struct err *err)
 {
 	cleanup_route_list struct route_list present = {0};
 	struct cluster_plan plan = {0};
 	int rc = 0;
 
 	if (read_family(c, pod, links, &present, err) < 0 ||
-		convert_links(pod, links, &present, err) < 0)
+		(!lacks && convert_links(pod, links, &present, err) < 0))
 		return -1;
 	for (size_t i = 0; rc == 0 && i < links->n; i++)
 		rc = cluster_plan_add(c, pod, &links->v[i], &plan, err);
 	answer_plan_add(c, pod, links->v, links->n, &plan);
-	if (rc == 0)
+	if (rc == 0 && lacks)
+		compare_with_plan(pod, &present, &plan, lacks);
+	else if (rc == 0)
 		rc = apply_plan(pod, &present, &plan, links->is_whole, err);
 	rule_list_fini(&plan.rules);
 	route_list_fini(&plan.routes);
@@ -279,9 +302,10 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 }
 
 /* The rules are read before the links, so that no rule of a link that another manager adds meanwhile
- * looks stale. Returns as apply_plan() does. */
+ * looks stale. With lacks the pod is only compared. Returns as apply_plan() does. */
 static int keep_once(struct nl *nl, const struct link_cluster *c,
-	const struct claimed_link *own, const struct device_attach *a, struct err *err)
+	const struct claimed_link *own, const struct device_attach *a, struct plan_lacks *lacks,
+	struct err *err)
 {
 	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
 	struct pod_routing pod = {.nl = nl};
@@ -296,7 +320,7 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 	for (int v6 = 0; rc >= 0 && v6 <= 1; v6++) {
 		pod.v6 = v6;
 		pod.rules = v6 ? ipv6 : ipv4;
-		rc |= keep_family(c, &pod, &links, err);
+		rc |= keep_family(c, &pod, &links, lacks, err);
 	}
 	LIST_FOR_EACH (struct claimed_link, link, &links) {
 		neighbor_list_fini(&link->neighbors);
@@ -322,7 +346,7 @@ int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	own.answers = &addresses;
 	for (int round = 0; rc > 0 && round < MAX_ROUNDS; round++) {
 		strlist_fini(&addresses);
-		rc = keep_once(pod, c, &own, a, err);
+		rc = keep_once(pod, c, &own, a, NULL, err);
 	}
 	if (rc < 0)
 		return err_wrap(err, "keeping the cluster on the pod's own interface");
@@ -331,6 +355,13 @@ int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	strlist_fini(&(*answers)->addresses);
 	strlist_add_all(&(*answers)->addresses, &addresses);
 	return 0;
+}
+
+int link_cluster_compare(struct nl *pod, const struct link_cluster *c,
+	const struct claimed_link *link, const struct device_attach *a, struct plan_lacks *to,
+	struct err *err)
+{
+	return keep_once(pod, c, link, a, to, err);
 }
 
 int link_cluster_clean(struct nl *pod, struct err *err)

@@ -11,5 +11,15 @@
 int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a,
 	struct udp_answers **answers, struct err *err);
+/* What a pod lacks of its plan. */
+struct plan_lacks {
+	struct rule_list rules;
+	struct route_list routes;
+	bool is_disordered; /* it has exactly the plan's rules, but in another order */
+};
+/* Finds what link_cluster_keep() would add now, and changes nothing. */
+int link_cluster_compare(struct nl *pod, const struct link_cluster *c,
+	const struct claimed_link *link, const struct device_attach *a, struct plan_lacks *to,
+	struct err *err);
 /* Removes all that link_cluster_keep() has added, unless the pod still has a claimed link. */
 int link_cluster_clean(struct nl *pod, struct err *err);

@@ -22,6 +22,37 @@ static int on_netns(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
+struct holder_search {
+	const struct ip_prefix *address;
+	int ifindex;
+};
+
+static int on_far_address(struct nl_msg *msg, void *ctx)
+{
+	struct holder_search *s = ctx;
+	struct link_address a;
+	const int ifindex = nl_address_read(nlmsg_hdr(msg), &a);
+
+	if (ifindex && !a.is_duplicate && ip_address_equal(&a.local, s->address))
+		s->ifindex = ifindex;
+	return NL_OK;
+}
+
+/* A list of addresses is much shorter than one of links. */
+static void list_holder(struct nl *nl, const struct ip_prefix *address, struct link_list *ret)
+{
+	const struct ifaddrmsg body = {.ifa_family = (uint8_t)ip_prefix_family(address)};
+	struct nl_msg *msg = nl_request(RTM_GETADDR, NLM_F_DUMP, &body, sizeof(body));
+	struct holder_search s = {.address = address};
+	struct err ignored;
+
+	nl_put_netns(nl, msg, IFA_TARGET_NETNSID);
+	if (nl_collect(nl, msg, on_far_address, &s, &s, sizeof(s), &ignored) < 0 || !s.ifindex)
+		return;
+	LIST_ADD(ret, (struct link_info){0});
+	(void)nl_link_get_by_index(nl, s.ifindex, &ret->v[0], &ignored);
+}
+
 /* Returns true if the search has ended. The host gets a number in its own namespace when the
  * kernel first reports such a child, so *host_id is read only then. */
 static bool search_netns(struct nl *host, int host_netns_fd, int netns_id, int *host_id,
@@ -31,7 +62,10 @@ static bool search_netns(struct nl *host, int host_netns_fd, int netns_id, int *
 	struct err ignored;
 
 	nl_look_into(host, netns_id);
-	(void)nl_link_list_kind(host, search->kind, &links, &ignored);
+	if (search->address.bits)
+		list_holder(host, &search->address, &links);
+	else
+		(void)nl_link_list_kind(host, search->kind, &links, &ignored);
 	nl_look_back(host);
 	if (links.n && *host_id == NETNS_NO_ID)
 		(void)nl_netns_id(host, host_netns_fd, NETNS_NO_ID, host_id, &ignored);

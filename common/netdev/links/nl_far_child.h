@@ -11,6 +11,8 @@
 
 struct far_child_search {
 	const char *kind;
+	struct ip_prefix
+		address; /* if it is set, the children with this address are found, of any kind */
 	uint64_t max_ms; /* no further namespace is read after this time; 0: no limit */
 	/* Returns true to end the search. far_lower of the link is the index of a link of the host. */
 	bool (*each)(void *ctx, const struct link_info *link);

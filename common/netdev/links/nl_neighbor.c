@@ -115,6 +115,11 @@ int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *ne
 	return set_entry(nl, ifindex, neighbor, NUD_PROBE, err);
 }
 
+int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
+{
+	return set_entry(nl, ifindex, &(struct link_neighbor){.address = *address}, NUD_NONE, err);
+}
+
 int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err)
 {
 	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_flags = neighbor->flags & NTF_PROXY};

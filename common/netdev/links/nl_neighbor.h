@@ -38,3 +38,5 @@ int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address,
 int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* Has the kernel ask this host by unicast, within a tick of its clock. The entry is reachable once the host has answered. */
 int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+/* Makes an entry without sending anything. The kernel fills it when an answer for the address arrives. */
+int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);

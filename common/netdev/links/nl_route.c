@@ -7,6 +7,7 @@
 #include "common/netdev/links/nl_route.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <netlink/attr.h>
 #include <netlink/errno.h>
 #include <netlink/route/route.h>
@@ -262,6 +263,37 @@ bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct lin
 bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
 {
 	return look_up(nl, address, RTM_F_FIB_MATCH, ret);
+}
+
+static void put_port(struct nl_msg *msg, int attr, uint16_t port)
+{
+	const uint16_t in_network_order = htons(port);
+
+	if (port)
+		nl_put(msg, attr, &in_network_order, sizeof(in_network_order));
+}
+
+int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link_route *ret, struct err *err)
+{
+	const struct rtmsg body = {.rtm_family = (uint8_t)ip_prefix_family(&packet->destination),
+		.rtm_dst_len = (uint8_t)packet->destination.bits,
+		.rtm_src_len = (uint8_t)packet->source.bits,
+		.rtm_flags = ip_prefix_is_v6(&packet->destination) ? 0 : RTM_F_LOOKUP_TABLE};
+	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
+
+	*ret = (struct link_route){0};
+	nl_put_ip(msg, RTA_DST, &packet->destination);
+	nl_put_ip(msg, RTA_SRC, &packet->source);
+	if (packet->incoming)
+		nl_put_u32(msg, RTA_IIF, (uint32_t)packet->incoming);
+	if (packet->outgoing)
+		nl_put_u32(msg, RTA_OIF, (uint32_t)packet->outgoing);
+	/* the kernel refuses other protocols: rtm_getroute_parse_ip_proto(), net/ipv4/netlink.c */
+	if (packet->protocol == IPPROTO_TCP || packet->protocol == IPPROTO_UDP)
+		nl_put(msg, RTA_IP_PROTO, &packet->protocol, sizeof(packet->protocol));
+	put_port(msg, RTA_SPORT, packet->source_port);
+	put_port(msg, RTA_DPORT, packet->port);
+	return nl_ask(nl, msg, on_lookup, ret, err);
 }
 
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address)

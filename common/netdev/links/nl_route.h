@@ -53,6 +53,16 @@ bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *addr
 bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
 /* The same, but *ret has the route's own destination instead of the address. */
 bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
+/* A packet whose route is asked for. */
+struct route_question {
+	struct ip_prefix destination, source; /* the source may be none */
+	int incoming;                         /* the link by which it arrives; 0: it is sent here */
+	int outgoing;                         /* the link that its socket is bound to; 0: none */
+	uint8_t protocol;                     /* IPPROTO_*; 0: any */
+	uint16_t source_port, port;
+};
+/* Sets *ret to the route that the packet would take, with its table. If the kernel would not route it, err->sys says why. */
+int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link_route *ret, struct err *err);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.xdist_group(
 PROCESSES = (*DAEMONS, "netnsd-dhcp")  # which ipam-dhcp brings
 UNITS = [f"netclaim-{process}.service" for process in PROCESSES]
 # tenths, of `systemd-analyze security`; 19 for the others
-SECURITY_MAX = {"netclaim-netnsd.service": 20, "netclaim-netnsd-dhcp.service": 23}
+SECURITY_MAX = {"netclaim-netnsd.service": 23, "netclaim-netnsd-dhcp.service": 23}
 OWN_USERS = {"statd": "netclaim", "draplugind": "netclaim-dra", "nrihookd": "netclaim-nri", "ipam-dhcp": "netclaim-dhcp"}
 
 

@@ -236,10 +236,10 @@ def test_nothing_is_left_of_many_operations(statd, netnsd, pod):
     wait_for(lambda: children_of(netnsd.pid) == [], what="the end of the last child")
 
 
-@pytest.mark.parametrize("which, more", [("netnsd", 0), ("for_dhcp", 1 << CAP_NET_RAW)])
-def test_privileges_are_those_of_the_table(request, which, more):
+@pytest.mark.parametrize("which", ["netnsd", "for_dhcp"])
+def test_privileges_are_those_of_the_table(request, which):
     s = status(request.getfixturevalue(which).pid)
-    assert int(s["CapEff"], 16) == int(s["CapPrm"], 16) == 1 << CAP_NET_ADMIN | 1 << CAP_SYS_ADMIN | more
+    assert int(s["CapEff"], 16) == int(s["CapPrm"], 16) == 1 << CAP_NET_ADMIN | 1 << CAP_SYS_ADMIN | 1 << CAP_NET_RAW
     assert int(s["CapInh"], 16) == int(s["CapAmb"], 16) == 0
     assert s["NoNewPrivs"] == "1"
 

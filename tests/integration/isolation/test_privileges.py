@@ -33,7 +33,7 @@ COMMON = {"/dev/null", "log", "anon_inode:[eventpoll]", "anon_inode:[eventfd]", 
 # and in each besides
 MORE = {
     "statd": {"claims", "state", "state/claims", "state/pods"},
-    "netnsd": {"/proc/sys/net", "net"},
+    "netnsd": {"/proc/sys/net", "/proc/self/net", "net"},
     "dmgr-dummy": {"netlink", "net"},
     "dmgr-sriov": {"netlink", "net", "sysfs"},
     "dmgr-rxqueue": {"netlink", "net", "sysfs"},
@@ -166,7 +166,7 @@ def test_holds_what_its_sign_says(running, name):
     allowed = min(limit, resource.getrlimit(resource.RLIMIT_NOFILE)[1])
     assert limits(process.pid, "Max open files") == [str(allowed)] * 2
     assert limits(process.pid, "Max core file size") == ["0", "0"]
-    found = descriptors(process, netclaim)
+    found = {each.replace(f"/proc/{process.pid}/", "/proc/self/") for each in descriptors(process, netclaim)}
     assert found <= COMMON | MORE[name] and MORE[name] <= found, found
 
 

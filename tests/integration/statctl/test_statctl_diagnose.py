@@ -36,7 +36,8 @@ def cause(node, *peer):
     done = node.run_statctl("diagnose", "default/web", *peer)
     lines = done.stdout.splitlines()
     if done.returncode == 0:
-        assert lines[-1] == "No fault was found."
+        assert lines[-1].startswith("No fault was found")
+        assert (lines[-1] == "No fault was found.") == ("not checked: " not in done.stdout)
         return None
     assert done.returncode == 4, done.stderr
     assert lines[-2].startswith("Likely cause: ") and lines[-1].startswith("Cure: ")

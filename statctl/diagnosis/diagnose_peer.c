@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statctl/commands/diagnose_peer.h"
+#include "statctl/diagnosis/diagnose_peer.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -67,44 +67,4 @@ char *diagnosed_peer_describe(const struct diagnosed_peer *peer)
 			transport_names[peer->transport], peer->port);
 	return xasprintf("to %s port %" PRId64 " of %s", transport_names[peer->transport],
 		peer->port, address.s);
-}
-
-static bool cidr_has(const char *cidr, const struct ip_prefix *address)
-{
-	const struct ip_prefix subnet = ip_prefix_from(cidr);
-
-	return ip_prefix_has(&subnet, address);
-}
-
-static bool block_has(const struct ip_block *block, const struct ip_prefix *address)
-{
-	for (size_t i = 0; i < block->except.n; i++)
-		if (cidr_has(block->except.v[i], address))
-			return false;
-	return cidr_has(block->cidr, address);
-}
-
-static bool rule_allows(const struct packet_rule *rule, const struct diagnosed_peer *peer)
-{
-	bool has_address = rule->peers.n == 0, has_port = rule->ports.n == 0 || !peer->port;
-
-	LIST_FOR_EACH (const struct packet_peer, each, &rule->peers)
-		has_address |= block_has(each->block, &peer->address);
-	LIST_FOR_EACH (const struct packet_port, port, &rule->ports)
-		has_port |= port->protocol.v == peer->transport &&
-			    (!port->first.set ||
-				    (port->first.v <= peer->port &&
-					    peer->port <= MAX(port->first.v, port->last.v)));
-	return has_address && has_port;
-}
-
-bool diagnosed_peer_passes(
-	const struct diagnosed_peer *peer, const struct packet_filter *filter)
-{
-	const struct packet_rules *rules = peer->is_client ? &filter->ingress : &filter->egress;
-
-	LIST_FOR_EACH (const struct packet_rule, rule, rules)
-		if (rule_allows(rule, peer))
-			return true;
-	return !rules->v;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The other end of a connection that `statctl diagnose` is asked about, and what a filter makes of it. */
+/* The other end of a connection that `statctl diagnose` is asked about. */
 
 #include "common/base/ip.h"
 #include "common/parameters/packet_filter.h"
@@ -17,6 +17,3 @@ struct diagnosed_peer {
 int diagnosed_peer_parse(char *const *words, struct diagnosed_peer *ret, struct err *err);
 /* As in "to TCP port 80 of 10.0.0.1", or "from 10.0.0.1 to TCP port 80". The caller frees it. */
 char *diagnosed_peer_describe(const struct diagnosed_peer *peer);
-/* Whether the filter allows the connection, or without a port any connection with that address. */
-bool diagnosed_peer_passes(
-	const struct diagnosed_peer *peer, const struct packet_filter *filter);

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "common/wire/api_diagnosis.h"
+
+#include <stdarg.h>
+
+#include "common/wire/api_internal.h"
+
+#define MAX_NAME 600 /* of an object of nftables, whose bytes may have been replaced */
+
+#define REASON(type, member, name, doc)                                                        \
+	REC_STR(type, member, name, REC_OPTIONAL, REC_MAX_TEXT, NULL, doc)
+#define DIFFERENCES(type)                                                                      \
+	REC_RECS(type, differences, "differences", REC_OPTIONAL, PART_MAX *MAX_DIFFERENCES,    \
+		struct difference, &rec_difference,                                            \
+		"between the pod and its description; at most 8 of each part")
+
+RECORD(rec_connection, struct connection, "connection", NULL, "between the pod and a peer",
+	REC_BOOL(struct connection, is_inbound, "inbound", REC_OPTIONAL,
+		"the peer is the client"),
+	REC_ENUM(struct connection, protocol, "protocol", REC_OPTIONAL, enum transport,
+		transport_names, "of the port"),
+	REC_INT(struct connection, port, "port", REC_OPTIONAL, 1, UINT16_MAX,
+		"of the server; unset: any"));
+
+/* --- differences from the description ----------------------------------------------------- */
+
+static const char *const pod_part_names[] = {[PART_LINK] = "link",
+	[PART_ROUTING] = "routing",
+	[PART_SYSCTLS] = "sysctls",
+	[PART_NFTABLES] = "nftables",
+	NULL};
+
+static RECORD(rec_difference, struct difference, "difference", NULL,
+	"one object that is not as netclaim has set it",
+	REC_ENUM(struct difference, part, "part", REC_REQUIRED, enum pod_part, pod_part_names,
+		"of the pod"),
+	REC_STR(struct difference, text, "message", REC_REQUIRED, REC_MAX_TEXT, NULL,
+		"names the object"));
+
+void difference_add(struct differences *to, enum pod_part part, const char *format, ...)
+{
+	char text[ERR_MESSAGE_MAX];
+	size_t n = 0;
+	va_list args;
+
+	LIST_FOR_EACH (const struct difference, other, to)
+		n += other->part.v == part;
+	if (n == MAX_DIFFERENCES)
+		return;
+	va_start(args, format);
+	(void)vsnprintf(text, sizeof(text), format, args);
+	va_end(args);
+	str_sanitize(text);
+	LIST_ADD(to, (struct difference){{part, true}, xstrdup(text)});
+}
+
+/* --- the kernel's routes for a connection ------------------------------------------------- */
+
+static const char *const link_role_names[] = {[ROLE_OWN] = "own",
+	[ROLE_CLAIMED] = "claimed",
+	[ROLE_CLUSTER] = "cluster",
+	[ROLE_LOCAL] = "loopback",
+	[ROLE_ADDED] = "added",
+	NULL};
+static const char *const hop_state_names[] = {[HOP_UNKNOWN] = "unknown",
+	[HOP_ANSWERS] = "answers",
+	[HOP_SILENT] = "silent",
+	[HOP_STATIC] = "static",
+	NULL};
+
+static RECORD(rec_way, struct way, "way", NULL,
+	"the kernel's route for one direction of a connection",
+	REC_STR(struct way, link, "link", REC_OPTIONAL, MAX_WORD, NULL,
+		"by which the packets leave or arrive"),
+	REC_STR(struct way, mac, "mac", REC_OPTIONAL, REC_MAX_TEXT, NULL, "of that link"),
+	REC_INT(struct way, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX, "of that link"),
+	REC_ENUM(struct way, role, "role", REC_OPTIONAL, enum link_role, link_role_names,
+		"of that link in the pod"),
+	REC_STR(struct way, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
+		"of the route"),
+	REC_INT(struct way, table, "table", REC_OPTIONAL, 0, UINT32_MAX, "that has the route"),
+	REC_ENUM(struct way, next_hop, "nextHop", REC_OPTIONAL, enum hop_state, hop_state_names,
+		"what the pod's neighbor table has of the gateway, or else of the peer"),
+	REASON(struct way, refusal, "refusal", "why the kernel does not route these packets"));
+
+static RECORD(rec_ways, struct connection_ways, "ways", NULL,
+	"the kernel's routes for a connection",
+	REC_STR(struct connection_ways, address, "address", REC_OPTIONAL, 0, check_ip_address,
+		"at the pod's end; unset: the kernel has chosen none"),
+	REC_SUB(struct connection_ways, out, "out", REC_REQUIRED, struct way, &rec_way,
+		"of the packets that the pod sends"),
+	REC_SUB(struct connection_ways, in, "in", REC_OPTIONAL, struct way, &rec_way,
+		"of the peer's packets"),
+	REC_SUB(struct connection_ways, unbound, "unbound", REC_OPTIONAL, struct way, &rec_way,
+		"that the answer of a UDP server takes first, if the server leaves the source to the kernel"),
+	REC_BOOL(struct connection_ways, is_group, "group", REC_OPTIONAL,
+		"the peer is a multicast or broadcast address"),
+	REC_BOOL(struct connection_ways, is_in_cluster, "inCluster", REC_OPTIONAL,
+		"the peer is in a subnet of pods or Services"),
+	REC_BOOL(struct connection_ways, is_service, "service", REC_OPTIONAL,
+		"the peer is an address of a Service"));
+
+/* --- netns.inspect ------------------------------------------------------------------------ */
+
+RECORD(rec_netns_inspect, struct netns_inspect, "expectations", NULL,
+	"what a pod should have, and a connection",
+	REC_SUB(struct netns_inspect, sysctls, "sysctls", REC_OPTIONAL, struct netns_sysctl,
+		&rec_netns_sysctl, "as in netns.sysctl"),
+	REC_SUB(struct netns_inspect, filter, "filter", REC_OPTIONAL, struct netns_filter,
+		&rec_netns_filter, "as in netns.filter"),
+	REC_SUB(struct netns_inspect, guard, "guard", REC_OPTIONAL, struct netns_guard,
+		&rec_netns_guard, "as in netns.guard"),
+	REC_SUB(struct netns_inspect, answers, "answers", REC_OPTIONAL, struct udp_answers,
+		&rec_udp_answers, "as in netns.answers"),
+	REC_SUB(struct netns_inspect, kept, "kept", REC_OPTIONAL, struct netns_verify,
+		&rec_netns_verify,
+		"tables that must exist, and whose rules statd no longer knows"),
+	REC_STR(struct netns_inspect, peer, "peer", REC_OPTIONAL, 0, check_ip_address,
+		"of the connection; no packet is sent there"),
+	REC_SUB(struct netns_inspect, connection, "connection", REC_OPTIONAL, struct connection,
+		&rec_connection, "for which the pod's rules are evaluated"),
+	REC_SUB(struct netns_inspect, ways, "ways", REC_OPTIONAL, struct connection_ways,
+		&rec_ways, "of the connection"));
+
+static const char *const fate_names[] = {[FATE_PASSES] = "passes",
+	[FATE_UNCERTAIN] = "uncertain",
+	[FATE_DROPPED] = "dropped",
+	NULL};
+static const char *const packet_purpose_names[] = {[PACKET_REQUEST] = "request",
+	[PACKET_ANSWER] = "answer",
+	[PACKET_NEIGHBOR] = "neighbor",
+	NULL};
+static const char *const listener_names[] = {[LISTENER_NONE] = "none",
+	[LISTENER_ELSEWHERE] = "elsewhere",
+	[LISTENER_BOUND] = "bound",
+	[LISTENER_WILDCARD] = "wildcard",
+	NULL};
+
+static RECORD(rec_firewall_verdict, struct firewall_verdict, "verdict", NULL,
+	"what all nftables of a pod do with a connection",
+	REC_ENUM(struct firewall_verdict, fate, "fate", REC_REQUIRED, enum fate, fate_names,
+		"of the connection"),
+	REC_ENUM(struct firewall_verdict, packet, "packet", REC_OPTIONAL, enum packet_purpose,
+		packet_purpose_names,
+		"that does not pass for certain; neighbor: ARP or neighbor discovery"),
+	REC_STR(struct firewall_verdict, table, "table", REC_OPTIONAL, MAX_NAME, NULL,
+		"that decides, with its family"),
+	REC_STR(struct firewall_verdict, chain, "chain", REC_OPTIONAL, MAX_NAME, NULL,
+		"that decides"),
+	REC_INT(struct firewall_verdict, handle, "handle", REC_OPTIONAL, 0, INT64_MAX,
+		"of the rule that decides; unset: the chain's policy does"),
+	REC_ENUM(struct firewall_verdict, cause, "counter", REC_OPTIONAL, enum drop_cause,
+		drop_cause_names, "of that rule, if it is one of netclaim's"),
+	REC_STR(struct firewall_verdict, doubt, "expression", REC_OPTIONAL, MAX_NAME, NULL,
+		"the kind of expression whose result is unknown"));
+
+RECORD(rec_netns_findings, struct netns_findings, "namespace findings", NULL,
+	"a pod's sysctls, nftables and sockets", DIFFERENCES(struct netns_findings),
+	REASON(struct netns_findings, unread_ruleset, "nftablesNotChecked",
+		"why nftables could not be read"),
+	REC_SUB(struct netns_findings, firewall, "firewall", REC_OPTIONAL,
+		struct firewall_verdict, &rec_firewall_verdict, "for the connection"),
+	REC_BOOL(struct netns_findings, has_legacy_tables, "iptablesLegacy", REC_OPTIONAL,
+		"the pod has tables of iptables-legacy, which are not evaluated"),
+	REC_BOOL(struct netns_findings, may_filter_arp, "mayFilterARP", REC_OPTIONAL,
+		"a base chain of the pod's own sees ARP packets"),
+	REC_BOOL(struct netns_findings, may_filter_ipv6, "mayFilterIPv6", REC_OPTIONAL,
+		"one sees IPv6 packets"),
+	REC_ENUM(struct netns_findings, listener, "listener", REC_OPTIONAL, enum listener,
+		listener_names,
+		"the pod's socket for the port of an inbound connection; unset: unknown"),
+	REC_STR(struct netns_findings, listener_address, "listenerAddress", REC_OPTIONAL, 0,
+		check_ip_address,
+		"of a socket that listens elsewhere; unset: it is bound to another link"));
+
+/* --- netns.probe -------------------------------------------------------------------------- */
+
+RECORD(rec_netns_probe, struct netns_probe, "probe", NULL,
+	"which addresses a link asks other hosts for",
+	REC_INT(struct netns_probe, ifindex, "ifIndex", REC_REQUIRED, 1, INT32_MAX,
+		"of the link in the namespace"),
+	REC_STRLIST(struct netns_probe, addresses, "addresses", REC_REQUIRED,
+		MAX_LINK_ADDRESSES, check_ip_prefix, "the link's own"));
+
+/* --- device.inspect ----------------------------------------------------------------------- */
+
+#define MAX_ROUND 16
+
+RECORD(rec_device_inspect, struct device_inspect, "inspection", NULL,
+	"one round of checking a link in its pod",
+	REC_SUB(struct device_inspect, allocation, "allocation", REC_REQUIRED,
+		struct device_alloc, &rec_device_alloc, "whose link is checked"),
+	REC_STR(struct device_inspect, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
+		"its name in the pod"),
+	REC_INT(struct device_inspect, round, "round", REC_REQUIRED, 0, MAX_ROUND,
+		"0 only asks; the later ones read the answers"),
+	REC_BOOL(struct device_inspect, asks_rivals, "rivals", REC_OPTIONAL,
+		"the node asks whether another host has the link's addresses"),
+	REC_BOOL(struct device_inspect, announces, "announce", REC_OPTIONAL,
+		"the link announces its addresses instead of asking"),
+	REC_STR(struct device_inspect, destination, "destination", REC_OPTIONAL, 0,
+		check_ip_address, "whose route is looked up; no packet is sent there"),
+	REC_SUB(struct device_inspect, connection, "connection", REC_OPTIONAL,
+		struct connection, &rec_connection, "with the destination"),
+	REC_SUB(struct device_inspect, description, "description", REC_OPTIONAL,
+		struct device_attach, &rec_device_attach,
+		"the request of an update, with which the pod is compared; nothing is changed"),
+	REC_STR(struct device_inspect, mac, "mac", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"that the link had when netclaim last read it"));
+
+RECORD(rec_link_findings, struct link_findings, "findings", NULL,
+	"a link in its pod, as it is now",
+	REC_BOOL(struct link_findings, is_up, "up", REC_OPTIONAL,
+		"unset: the pod does not have the link"),
+	REC_BOOL(struct link_findings, has_carrier, "carrier", REC_OPTIONAL, "of the link"),
+	REC_BOOL(struct link_findings, is_bridged, "bridged", REC_OPTIONAL,
+		"the link is a port of a bridge in the pod, so no host was asked"),
+	REC_BOOL(struct link_findings, is_stp_blocked, "stpBlocked", REC_OPTIONAL,
+		"STP blocks the link's port on the node's bridge, so the router and the addresses were not checked"),
+	REC_BOOL(struct link_findings, lacks_uplink, "lacksUplink", REC_OPTIONAL,
+		"on the node's bridge, only the ports of pods have a carrier"),
+	REC_STRLIST(struct link_findings, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "of the link"),
+	REC_INT(struct link_findings, mtu, "mtu", REC_OPTIONAL, 0, UINT32_MAX, "of the link"),
+	REC_STR(struct link_findings, other_subnet, "otherSubnet", REC_OPTIONAL, 0,
+		check_ip_prefix,
+		"a subnet of the node on the link's parent; unset: the link is in such a subnet, or there is none"),
+	REC_STRMAP(struct link_findings, rivals, "rivals", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "address -> MAC address of another host that has it"),
+	REC_STR(struct link_findings, router, "router", REC_OPTIONAL, 0, check_ip_address,
+		"of the link's network"),
+	REC_BOOL(struct link_findings, router_answers, "routerAnswers", REC_OPTIONAL,
+		"the pod; unset: it was not asked"),
+	REC_STR(struct link_findings, router_mac, "routerMAC", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"of its answer"),
+	REC_BOOL(struct link_findings, router_answers_node, "routerAnswersNode", REC_OPTIONAL,
+		"unset: the node has not asked it"),
+	REC_STR(struct link_findings, route_link, "routeLink", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"by which the pod sends to the destination; unset: it has no route"),
+	REC_STR(struct link_findings, route_gateway, "routeGateway", REC_OPTIONAL, 0,
+		check_ip_address, "of that route"),
+	REC_BOOL(struct link_findings, route_is_own, "routeIsOwn", REC_OPTIONAL,
+		"that route is by this link"),
+	REC_BOOL(struct link_findings, next_hop_is_silent, "nextHopIsSilent", REC_OPTIONAL,
+		"the pod has asked for the route's next hop, and has no answer"),
+	REC_BOOL(struct link_findings, is_node, "destinationIsNode", REC_OPTIONAL,
+		"the destination is an address of the node"),
+	REC_BOOL(struct link_findings, is_local_pod, "destinationIsLocalPod", REC_OPTIONAL,
+		"the destination is another pod of the node, by the node's routes"),
+	REC_INT(struct link_findings, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the link"),
+	REC_BOOL(struct link_findings, lacks_arp, "noARP", REC_OPTIONAL,
+		"the link uses neither ARP nor neighbor discovery, so no host was asked"),
+	REC_BOOL(struct link_findings, has_xdp, "xdp", REC_OPTIONAL,
+		"the link has an XDP program"),
+	REC_BOOL(struct link_findings, is_asked_by_node, "askedByNode", REC_OPTIONAL,
+		"the node is in the subnet of each address, and has asked other hosts for it"),
+	REASON(struct link_findings, unasked, "rivalsNotChecked",
+		"why other hosts could not be asked for all addresses"),
+	REC_SUB(struct link_findings, ways, "ways", REC_OPTIONAL, struct connection_ways,
+		&rec_ways,
+		"of the connection; unset: the link has no address of the destination's family"),
+	REC_BOOL(struct link_findings, is_compared, "compared", REC_OPTIONAL,
+		"the link, its routes, rules and neighbors were compared with their description"),
+	REC_BOOL(struct link_findings, is_changing, "changing", REC_OPTIONAL,
+		"the description has changed, and the pod does not have all of that change yet"),
+	DIFFERENCES(struct link_findings),
+	REASON(struct link_findings, uncompared, "routingNotChecked",
+		"why routes, rules and neighbors could not be compared"),
+	REC_SUB(struct link_findings, netns, "namespace", REC_OPTIONAL, struct netns_findings,
+		&rec_netns_findings, "what netnsd has found"),
+	REASON(struct link_findings, uninspected, "namespaceNotChecked",
+		"why netnsd has found nothing"));

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * What is observed in a running pod: the records of device.inspect, netns.inspect and netns.probe. The method diagnose
+ * returns all of it. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
+ */
+
+#include "common/wire/api_manager.h"
+#include "common/wire/api_netns.h"
+
+/* A connection between the pod and a peer, whose address is given beside it. */
+struct connection {
+	struct rec_bool is_inbound;
+	struct REC_ENUM_OF(enum transport) protocol;
+	struct rec_int port;
+};
+/* Stands for the port that a client's kernel chooses. The usual ranges of Linux, Windows and macOS all have it. */
+#define EXAMPLE_CLIENT_PORT 50000
+
+/* --- differences from the description ----------------------------------------------------- */
+
+enum pod_part { PART_LINK, PART_ROUTING, PART_SYSCTLS, PART_NFTABLES, PART_MAX };
+struct difference {
+	struct REC_ENUM_OF(enum pod_part) part;
+	char *text;
+};
+#define MAX_DIFFERENCES 8 /* of one part */
+struct differences {
+	struct difference *v;
+	size_t n;
+};
+/* Adds a difference, unless the list is full for that part. The text may contain names that a pod has chosen. */
+void difference_add(struct differences *to, enum pod_part part, const char *format, ...)
+	__attribute__((format(printf, 3, 4)));
+
+/* --- the kernel's routes for a connection ------------------------------------------------- */
+
+enum link_role {
+	ROLE_OWN,     /* the link that is inspected */
+	ROLE_CLAIMED, /* the link of another device */
+	ROLE_CLUSTER, /* it leads out of the namespace, as eth0 does */
+	ROLE_LOCAL,   /* the loopback */
+	ROLE_ADDED,   /* a program in the pod has made it, such as a tunnel */
+};
+enum hop_state { HOP_UNKNOWN, HOP_ANSWERS, HOP_SILENT, HOP_STATIC };
+
+/* One direction of a connection. */
+struct way {
+	char *link, *mac;
+	struct rec_int ifindex;
+	struct REC_ENUM_OF(enum link_role) role;
+	char *gateway;
+	struct rec_int table;
+	struct REC_ENUM_OF(enum hop_state) next_hop;
+	char *refusal;
+};
+struct connection_ways {
+	char *address;
+	struct way *out, *in, *unbound;
+	struct rec_bool is_group, is_in_cluster, is_service;
+};
+
+/* --- netns.inspect ------------------------------------------------------------------------ */
+
+struct netns_inspect {
+	struct netns_sysctl *sysctls;
+	struct netns_filter *filter;
+	struct netns_guard *guard;
+	struct udp_answers *answers;
+	struct netns_verify *kept;
+	const char *peer;
+	struct connection *connection;
+	struct connection_ways *ways;
+};
+
+enum fate { FATE_PASSES, FATE_UNCERTAIN, FATE_DROPPED };
+enum packet_purpose { PACKET_REQUEST, PACKET_ANSWER, PACKET_NEIGHBOR };
+struct firewall_verdict {
+	struct REC_ENUM_OF(enum fate) fate;
+	struct REC_ENUM_OF(enum packet_purpose) packet;
+	char *table, *chain;
+	struct rec_int handle;
+	struct REC_ENUM_OF(enum drop_cause) cause;
+	char *doubt;
+};
+enum listener { LISTENER_NONE, LISTENER_ELSEWHERE, LISTENER_BOUND, LISTENER_WILDCARD };
+struct netns_findings {
+	struct differences differences;
+	char *unread_ruleset;
+	struct firewall_verdict *firewall;
+	struct rec_bool has_legacy_tables, may_filter_arp, may_filter_ipv6;
+	struct REC_ENUM_OF(enum listener) listener;
+	char *listener_address;
+};
+
+/* --- netns.probe -------------------------------------------------------------------------- */
+
+#define PROBE_LISTEN_MS 250
+struct netns_probe {
+	struct rec_int ifindex;
+	struct strlist addresses;
+};
+
+/* --- device.inspect ----------------------------------------------------------------------- */
+
+/* One round of checking a link in a running pod (statd/upkeep/inspection.h). */
+struct device_inspect {
+	struct device_alloc *allocation;
+	const char *if_name;
+	struct rec_int round;
+	struct rec_bool asks_rivals, announces;
+	const char *destination;
+	struct connection *connection;
+	struct device_attach *description;
+	const char *mac;
+};
+struct link_findings {
+	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked, lacks_uplink, lacks_arp,
+		has_xdp;
+	struct rec_int mtu, ifindex;
+	struct strlist addresses;
+	struct strmap rivals;
+	struct rec_bool is_asked_by_node;
+	char *unasked;
+	char *other_subnet, *router, *router_mac;
+	struct rec_bool router_answers, router_answers_node;
+	/* of the destination */
+	char *route_link, *route_gateway;
+	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;
+	struct connection_ways *ways;
+	/* of the description */
+	struct rec_bool is_compared, is_changing;
+	struct differences differences;
+	char *uncompared;
+	struct netns_findings *netns;
+	char *uninspected;
+};
+extern const struct rec_desc rec_link_findings, rec_netns_findings;

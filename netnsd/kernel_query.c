@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "netnsd/kernel_query.h"
+
+#include <errno.h>
+#include <linux/inet_diag.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+#include <netlink/msg.h>
+#include <string.h>
+
+#include "common/netdev/netlink/netlink.h"
+#include "common/netdev/netlink/nl_internal.h"
+
+#define DATAGRAM_MAX      65536
+#define SOCKETS_MAX_BYTES (1u << 20)
+
+/* Takes the request. Appends the messages of the answer, and returns 0 or a negative errno. After -EMSGSIZE, which means more
+ * than max bytes, the socket is of no further use. */
+static int exchange(int fd, struct nl_msg *request, size_t max, struct buf *to)
+{
+	const struct nlmsghdr *sent = nlmsg_hdr(request);
+	int rc = send(fd, sent, sent->nlmsg_len, 0) < 0 ? -errno : 1;
+	bool has_changed = false;
+
+	nlmsg_free(request);
+	while (rc > 0) {
+		struct sockaddr_nl from = {0};
+		socklen_t size = sizeof(from);
+		struct nlmsghdr *m;
+		int left;
+
+		buf_reserve(to, DATAGRAM_MAX);
+		m = (void *)(to->data + to->len);
+		left = (int)recvfrom(
+			fd, m, DATAGRAM_MAX, MSG_DONTWAIT, (struct sockaddr *)&from, &size);
+		if (left < 0 || from.nl_pid != 0)
+			return left < 0 ? -errno : -EBADMSG;
+		to->len += NLMSG_ALIGN((size_t)left);
+		for (; left > 0 && nlmsg_ok(m, left); m = nlmsg_next(m, &left)) {
+			has_changed |= m->nlmsg_flags & NLM_F_DUMP_INTR;
+			if ((m->nlmsg_type == NLMSG_DONE || m->nlmsg_type == NLMSG_ERROR) &&
+				nlmsg_valid_hdr(m, sizeof(int)))
+				rc = MIN(*(const int *)nlmsg_data(m), 0);
+		}
+		if (rc > 0 && to->len > max)
+			return -EMSGSIZE;
+	}
+	return rc == 0 && has_changed ? -EINTR : rc;
+}
+
+/* --- nftables ----------------------------------------------------------------------------- */
+
+static struct nl_msg *nft_request(int type, int flags, uint8_t family)
+{
+	return nl_request(NFNL_SUBSYS_NFTABLES << 8 | type, flags,
+		&(struct nfgenmsg){.nfgen_family = family}, sizeof(struct nfgenmsg));
+}
+
+int query_ruleset(int fd, struct ruleset *ret, struct err *err)
+{
+	static const int types[] = {
+		NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETSET, NFT_MSG_GETRULE};
+	int rc = 0;
+
+	for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(types); i++)
+		rc = exchange(fd, nft_request(types[i], NLM_F_DUMP, NFPROTO_UNSPEC),
+			RULESET_MAX_BYTES, &ret->messages);
+	if (rc == -EMSGSIZE)
+		return err_set(err, ERR_BUSY, "the pod's rules take more than %u MiB",
+			RULESET_MAX_BYTES >> 20);
+	if (rc == -EINTR)
+		return err_set(
+			err, ERR_BUSY, "the pod has changed its rules while they were read");
+	if (rc < 0 && rc != -EINVAL) /* nfnetlink does not know the subsystem */
+		return err_errno(err, -rc, "reading the pod's rules");
+	return ruleset_index(ret, err);
+}
+
+static struct nl_msg *element_request(const struct object_name *set, int flags)
+{
+	struct nl_msg *msg = nft_request(NFT_MSG_GETSETELEM, flags, set->family);
+
+	nl_put_text(msg, NFTA_SET_ELEM_LIST_TABLE, set->table, NFT_NAME_MAXLEN);
+	nl_put_text(msg, NFTA_SET_ELEM_LIST_SET, set->name, NFT_NAME_MAXLEN);
+	return msg;
+}
+
+static const struct nlattr *first_element(const struct buf *answer)
+{
+	struct nlmsghdr *m = (void *)answer->data;
+
+	if (!m || !nlmsg_ok(m, (int)answer->len) ||
+		NFNL_MSG_TYPE(m->nlmsg_type) != NFT_MSG_NEWSETELEM ||
+		!nlmsg_valid_hdr(m, sizeof(struct nfgenmsg)))
+		return NULL;
+	return attr_next(
+		nlmsg_find_attr(m, sizeof(struct nfgenmsg), NFTA_SET_ELEM_LIST_ELEMENTS), NULL);
+}
+
+/* key NULL: the element "*", which matches all keys that no other one does. The kernel also finds the interval of a key. */
+static int get_element(
+	int fd, const struct ruleset_set *set, const uint8_t *key, struct buf *answer)
+{
+	struct nl_msg *msg = element_request(&set->id, 0);
+	struct nlattr *list = nl_nest(msg, NFTA_SET_ELEM_LIST_ELEMENTS),
+		      *element = nl_nest(msg, NFTA_LIST_ELEM);
+
+	if (key) {
+		struct nlattr *value = nl_nest(msg, NFTA_SET_ELEM_KEY);
+
+		nl_put(msg, NFTA_DATA_VALUE, key, set->key_size);
+		(void)nla_nest_end(msg, value);
+	} else {
+		nl_put_u32(msg, NFTA_SET_ELEM_FLAGS, htonl(NFT_SET_ELEM_CATCHALL));
+	}
+	(void)nla_nest_end(msg, element);
+	(void)nla_nest_end(msg, list);
+	answer->len = 0;
+	return exchange(fd, msg, 2 * DATAGRAM_MAX, answer);
+}
+
+/* Only the beginning of the list is read, so it gets a socket of its own. */
+static bool is_empty_set(const struct ruleset_set *set)
+{
+	struct err err;
+	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, &err);
+	cleanup_buf struct buf answer = BUF_INIT;
+	const int rc = exchange(fd, element_request(&set->id, NLM_F_DUMP), 0, &answer);
+
+	return (rc == 0 || rc == -EMSGSIZE) && !first_element(&answer);
+}
+
+enum truth query_set(
+	void *ctx, const struct ruleset_set *set, const uint8_t *key, struct buf *ret_data)
+{
+	cleanup_buf struct buf answer = BUF_INIT;
+	const struct nlattr *data;
+	int rc;
+
+	if (!key)
+		return is_empty_set(set) ? TRUTH_NO : TRUTH_MAYBE;
+	rc = get_element(*(int *)ctx, set, key, &answer);
+	if (rc == -ENOENT && get_element(*(int *)ctx, set, NULL, &answer) < 0)
+		return TRUTH_NO;
+	if (rc < 0 && rc != -ENOENT)
+		return TRUTH_MAYBE;
+	data = attr_in(first_element(&answer), NFTA_SET_ELEM_DATA);
+	if (data)
+		buf_put(ret_data, data, data->nla_len);
+	return TRUTH_YES;
+}
+
+/* --- sockets ------------------------------------------------------------------------------ */
+
+static int list_sockets(const struct connection *c, uint8_t family, struct buf *to)
+{
+	const bool is_udp = c->protocol.v == TRANSPORT_UDP;
+	const struct inet_diag_req_v2 request = {.sdiag_family = family,
+		.sdiag_protocol = is_udp                           ? IPPROTO_UDP
+				  : c->protocol.v == TRANSPORT_TCP ? IPPROTO_TCP
+								   : IPPROTO_SCTP,
+		.idiag_states = 1u << (is_udp ? TCP_CLOSE : TCP_LISTEN),
+		.id.idiag_sport = htons((uint16_t)c->port.v)};
+	struct err err;
+	cleanup_close int fd = netlink_open(NETLINK_SOCK_DIAG, &err);
+
+	return exchange(fd,
+		nl_request(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, &request, sizeof(request)),
+		SOCKETS_MAX_BYTES, to);
+}
+
+/* A socket of IPv6 also serves IPv4, unless it has IPV6_V6ONLY. */
+static struct ip_prefix bound_address(struct nlmsghdr *m, bool for_v6)
+{
+	const struct inet_diag_msg *socket = nlmsg_data(m);
+	const struct ip_prefix mapped = ip_prefix_from("::ffff:0:0/96"),
+			       any = ip_prefix_from("::");
+	const bool is_v6 = socket->idiag_family == AF_INET6;
+	struct ip_prefix address = {.bits = is_v6 ? 128 : 32, .length = is_v6 ? 128 : 32},
+			 v4 = ip_prefix_from("0.0.0.0");
+
+	memcpy(address.bytes, socket->id.idiag_src, address.bits / 8);
+	if (for_v6 || !is_v6 ||
+		nl_u8_or_0(nlmsg_find_attr(m, sizeof(*socket), INET_DIAG_SKV6ONLY)) ||
+		!(ip_prefix_has(&mapped, &address) || ip_address_equal(&any, &address)))
+		return address;
+	memcpy(v4.bytes, address.bytes + 12, 4);
+	return v4;
+}
+
+void query_listener(const struct connection *c, const struct ip_prefix *address, int ifindex,
+	struct netns_findings *to)
+{
+	const struct ip_prefix wildcard = {.bits = address->bits};
+	cleanup_buf struct buf sockets = BUF_INIT;
+	int left;
+
+	if (list_sockets(c, AF_INET, &sockets) < 0 || list_sockets(c, AF_INET6, &sockets) < 0)
+		return;
+	to->listener.set = true;
+	left = (int)sockets.len;
+	for (struct nlmsghdr *m = (void *)sockets.data; left > 0 && nlmsg_ok(m, left);
+		m = nlmsg_next(m, &left)) {
+		const struct inet_diag_msg *socket = nlmsg_data(m);
+		enum listener kind = LISTENER_ELSEWHERE;
+		struct ip_prefix bound;
+
+		if (m->nlmsg_type != SOCK_DIAG_BY_FAMILY ||
+			!nlmsg_valid_hdr(m, sizeof(*socket)) ||
+			ntohs(socket->id.idiag_sport) != c->port.v)
+			continue;
+		bound = bound_address(m, ip_prefix_is_v6(address));
+		if (ip_address_equal(&bound, address) || ip_address_equal(&bound, &wildcard))
+			kind = ip_address_equal(&bound, address) ? LISTENER_BOUND
+								 : LISTENER_WILDCARD;
+		else if (!to->listener_address)
+			to->listener_address = xstrdup(ip_address_text(&bound).s);
+		if (ifindex && socket->id.idiag_if && socket->id.idiag_if != (uint32_t)ifindex)
+			kind = LISTENER_ELSEWHERE;
+		to->listener.v = MAX(to->listener.v, kind);
+	}
+}

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "netnsd/pod_inspect.h"
+
+#include <errno.h>
+#include <linux/capability.h>
+#include <linux/netlink.h>
+#include <netinet/in.h>
+
+#include "common/netdev/netlink/netlink.h"
+#include "netnsd/kernel_query.h"
+#include "netnsd/nft.h"
+#include "netnsd/ruleset_compare.h"
+#include "netnsd/sysctls.h"
+#include "netnsd/tables.h"
+
+/* --- netclaim's own tables ---------------------------------------------------------------- */
+
+struct review {
+	const struct ruleset *present;
+	struct differences found;
+};
+
+/* A job whose transaction fails may try another form of its table. The differences are those from the first form. */
+static int review_transaction(void *ctx, struct buf *messages, struct err *err)
+{
+	struct review *review = ctx;
+	cleanup_ruleset struct ruleset wanted = {.messages = *messages};
+	struct netns_findings here = {0};
+	size_t n;
+
+	*messages = (struct buf)BUF_INIT;
+	if (ruleset_index(&wanted, err) < 0)
+		return -1;
+	ruleset_compare(review->present, &wanted, &here.differences);
+	n = here.differences.n;
+	if (review->found.n == 0)
+		review->found = here.differences;
+	else
+		rec_fini(&rec_netns_findings, &here);
+	return n > 0 ? err_set(err, ERR_INVALID, "the table differs") : 0;
+}
+
+/* The jobs that set the tables also describe them. */
+static void compare_table(const struct ruleset *present, inside_job *job, const void *request,
+	struct netns_findings *to)
+{
+	struct review review = {.present = present};
+	struct drops none = {0};
+	struct err err;
+	int rc;
+
+	if (!request)
+		return;
+	nft_divert_commits(review_transaction, &review);
+	rc = job(request, &none, &err);
+	if (rc < 0 && review.found.n == 0)
+		str_replace(&to->unread_ruleset, err.message);
+	LIST_FOR_EACH (const struct difference, difference, &review.found) {
+		if (rc < 0)
+			difference_add(&to->differences, PART_NFTABLES, "%s", difference->text);
+		free(difference->text);
+	}
+	free(review.found.v);
+}
+
+static void expect_kept_table(
+	const struct ruleset *present, uint8_t family, const char *link, struct differences *to)
+{
+	cleanup_free char *name = link ? xasprintf("netclaim-%s", link) : NULL;
+
+	if (name)
+		(void)ruleset_expect_table(
+			present, &(struct object_name){family, name, name}, to);
+}
+
+static void compare_tables(
+	const struct ruleset *present, const struct netns_inspect *r, struct netns_findings *to)
+{
+	compare_table(present, filter_table_set, r->filter, to);
+	compare_table(present, guard_table_set, r->guard, to);
+	compare_table(present, answer_table_set, r->answers, to);
+	if (!r->kept)
+		return;
+	expect_kept_table(present, NFPROTO_INET, r->kept->filter, &to->differences);
+	expect_kept_table(present, NFPROTO_NETDEV, r->kept->guard, &to->differences);
+}
+
+/* Such chains may keep the pod from hearing its router. */
+static void find_own_chains(const struct ruleset *present, struct netns_findings *to)
+{
+	static const struct rec_bool yes = {true, true};
+
+	LIST_FOR_EACH (const struct chain, chain, &present->chains) {
+		const uint8_t family = chain->id.family;
+
+		if (!chain->hook || chain->is_nat ||
+			str_has_prefix(chain->id.table, "netclaim"))
+			continue;
+		if (family == NFPROTO_NETDEV || family == NFPROTO_ARP)
+			to->may_filter_arp = yes;
+		if (family == NFPROTO_NETDEV || family == NFPROTO_INET ||
+			family == NFPROTO_IPV6)
+			to->may_filter_ipv6 = yes;
+	}
+}
+
+/* --- the connection ----------------------------------------------------------------------- */
+
+struct outcome {
+	struct trace_result result;
+	enum packet_purpose packet;
+};
+
+/* The first packet with the worst fate decides. */
+static struct outcome trace_protocol(
+	const struct tracer *tracer, const struct netns_inspect *r, uint8_t protocol)
+{
+	struct example_packet packets[MAX_EXAMPLE_PACKETS];
+	const size_t n = example_packets(r, protocol, packets);
+	struct outcome worst = {0};
+
+	for (size_t i = 0; i < n && worst.result.fate != FATE_DROPPED; i++) {
+		const struct trace_result result = trace_packet(tracer, &packets[i]);
+
+		if (result.fate > worst.result.fate)
+			worst = (struct outcome){result, packets[i].purpose};
+	}
+	return worst;
+}
+
+/* Without a port, the fate is certain only if all protocols have the same one. */
+static struct outcome trace_connection(
+	const struct tracer *tracer, const struct netns_inspect *r)
+{
+	static const uint8_t protocols[TRANSPORT_MAX] = {[TRANSPORT_TCP] = IPPROTO_TCP,
+		[TRANSPORT_UDP] = IPPROTO_UDP,
+		[TRANSPORT_SCTP] = IPPROTO_SCTP,
+		[TRANSPORT_ICMP] = IPPROTO_ICMP};
+	const bool has_port = r->connection->port.set;
+	struct outcome all = trace_protocol(
+		tracer, r, protocols[has_port ? r->connection->protocol.v : TRANSPORT_TCP]);
+
+	for (enum transport t = TRANSPORT_UDP; !has_port && t <= TRANSPORT_ICMP; t++) {
+		const struct outcome other = trace_protocol(tracer, r, protocols[t]);
+
+		if (other.result.fate == all.result.fate)
+			continue;
+		if (!all.result.chain)
+			all = other;
+		all.result.fate = FATE_UNCERTAIN;
+	}
+	return all;
+}
+
+static char *sanitized(char *text)
+{
+	str_sanitize(text);
+	return text;
+}
+
+static struct firewall_verdict *verdict_of(const struct outcome *outcome)
+{
+	const struct trace_result *r = &outcome->result;
+	struct firewall_verdict *v = NEW(struct firewall_verdict, .fate = {r->fate, true});
+
+	if (!r->chain)
+		return v;
+	v->packet.v = outcome->packet;
+	v->packet.set = true;
+	v->table = sanitized(xasprintf(
+		"%s %.64s", ruleset_family_name(r->chain->id.family), r->chain->id.table));
+	v->chain = sanitized(xasprintf("%.64s", r->chain->id.name));
+	v->doubt = r->doubt ? sanitized(xasprintf("%.32s", r->doubt)) : NULL;
+	if (r->rule)
+		v->handle = (struct rec_int){(int64_t)(r->rule->handle & INT64_MAX), true};
+	for (enum drop_cause cause = 0; cause < DROP_MAX; cause++)
+		if (str_equal(r->counter, drop_cause_names[cause]) &&
+			str_has_prefix(r->chain->id.table, "netclaim-")) {
+			v->cause.v = cause;
+			v->cause.set = true;
+		}
+	return v;
+}
+
+static bool has_packets(const struct netns_inspect *r)
+{
+	return r->peer && r->connection && r->ways && r->ways->address && r->ways->out->link &&
+	       ip_prefix_from(r->peer).bits == ip_prefix_from(r->ways->address).bits;
+}
+
+/* --- all ---------------------------------------------------------------------------------- */
+
+static int inspect_nftables(
+	const struct netns_inspect *r, struct netns_findings *to, struct err *err)
+{
+	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, err);
+	cleanup_ruleset struct ruleset present = {0};
+	struct outcome outcome;
+
+	if (fd < 0 ? err->sys != EPROTONOSUPPORT : query_ruleset(fd, &present, err) < 0)
+		return -1;
+	compare_tables(&present, r, to);
+	find_own_chains(&present, to);
+	if (!has_packets(r))
+		return 0;
+	outcome = trace_connection(&(struct tracer){&present, query_set, &fd}, r);
+	to->firewall = verdict_of(&outcome);
+	return 0;
+}
+
+/* Without CAP_SYS_ADMIN the child cannot leave the namespace. The kernel wants CAP_NET_ADMIN even to list nftables. */
+int pod_inspect(const void *ctx, void *result, struct err *err)
+{
+	const struct pod_inspection *k = ctx;
+	const struct netns_inspect *r = k->request;
+	struct netns_findings *to = result;
+	struct err why;
+	char byte;
+
+	if (inside_keep_capabilities(1u << CAP_NET_ADMIN, err) < 0)
+		return -1;
+	if (r->sysctls)
+		sysctls_compare(k->sysctl_dir_fd, r->sysctls, &to->differences);
+	if (inspect_nftables(r, to, &why) < 0)
+		str_replace(&to->unread_ruleset, why.message);
+	if (to->unread_ruleset)
+		str_sanitize(to->unread_ruleset);
+	to->has_legacy_tables.v = to->has_legacy_tables.set =
+		read(k->legacy_tables_fd, &byte, 1) > 0;
+	if (has_packets(r) && r->connection->is_inbound.v && r->connection->port.set &&
+		r->ways->in) {
+		const struct ip_prefix called = ip_prefix_from(r->ways->address);
+
+		query_listener(r->connection, &called, (int)r->ways->in->ifindex.v, to);
+	}
+	return 0;
+}

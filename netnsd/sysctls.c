@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * /proc/sys/net shows the namespace of the process that opens a file in it, even below a
+ * directory that was opened elsewhere (proc_sys_lookup(), fs/proc/proc_sysctl.c). So the
+ * directory is opened once at startup, and openat2(2) prevents names from a peer from leaving
+ * it.
+ */
+#include "netnsd/sysctls.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <linux/openat2.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+
+#include "netnsd/inside.h"
+
+#define MAX_TICK_MS 10 /* the kernel rounds the times of neighbors to its clock */
+
+struct sysctl_job {
+	int dir_fd;
+	const struct netns_sysctl *sysctls;
+};
+
+/* below net */
+static const struct {
+	const char *path, *name;
+} folders[] = {
+	[SYSCTL_IPV4] = {"ipv4/conf", "ipv4.conf"},
+	[SYSCTL_IPV6] = {"ipv6/conf", "ipv6.conf"},
+	[SYSCTL_NEIGH_IPV4] = {"ipv4/neigh", "ipv4.neigh"},
+	[SYSCTL_NEIGH_IPV6] = {"ipv6/neigh", "ipv6.neigh"},
+};
+
+static bool has_ipv6(const struct sysctl_job *job)
+{
+	struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH};
+	cleanup_close int fd =
+		(int)syscall(SYS_openat2, job->dir_fd, "ipv6", &how, sizeof(how));
+
+	return fd >= 0 || errno != ENOENT;
+}
+
+static int open_setting(const struct sysctl_job *job, const char *if_name,
+	const struct sysctl_setting *s, int flags, struct err *err)
+{
+	struct open_how how = {
+		.flags = (unsigned)flags | O_CLOEXEC,
+		.resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS | RESOLVE_NO_MAGICLINKS,
+	};
+	char path[PATH_MAX];
+	int prefix, n;
+	long fd;
+
+	prefix = snprintf(path, sizeof(path), "%s/%s/", folders[s->family.v].path, if_name);
+	n = snprintf(path + prefix, sizeof(path) - (size_t)prefix, "%s", s->leaf);
+	if (n < 0 || n >= (int)sizeof(path) - prefix)
+		return err_set(err, ERR_INVALID, "its name is too long");
+	/* a dot separates path components; the interface is one component, even if it
+		 * contains dots */
+	for (char *c = path + prefix; *c; c++)
+		if (*c == '.')
+			*c = '/';
+	fd = syscall(SYS_openat2, job->dir_fd, path, &how, sizeof(how));
+	if (fd >= 0)
+		return (int)fd;
+	(void)err_errno(err, errno,
+		errno == ENOENT ? "the interface has no such sysctl" : "opening it");
+	if (err->sys == ENOENT && str_has_prefix(path, "ipv6/") && !has_ipv6(job))
+		return err_kernel_needs(err, KERNEL_IPV6);
+	return -1;
+}
+
+#define SPACE " \t\r\n"
+
+static bool equal_trimmed(const char *a, const char *b)
+{
+	size_t a_len, b_len;
+
+	a += strspn(a, SPACE);
+	b += strspn(b, SPACE);
+	a_len = strlen(a);
+	b_len = strlen(b);
+	while (a_len && strchr(SPACE, a[a_len - 1]))
+		a_len--;
+	while (b_len && strchr(SPACE, b[b_len - 1]))
+		b_len--;
+	return a_len == b_len && memcmp(a, b, a_len) == 0;
+}
+
+/* A longer value differs from any that a request can have. */
+#define VALUE_SIZE (REC_MAX_TEXT + 1)
+
+static int read_setting(const struct sysctl_job *job, const char *if_name,
+	const struct sysctl_setting *s, char out[static VALUE_SIZE], struct err *err)
+{
+	cleanup_close int fd = open_setting(job, if_name, s, O_RDONLY, err);
+	const ssize_t n = fd < 0 ? 0 : read(fd, out, VALUE_SIZE - 1);
+
+	if (n < 0 && errno != EIO) /* EIO: stable_secret, while it has no value */
+		return err_errno(err, errno, "reading it");
+	out[MAX(n, 0)] = '\0';
+	return fd < 0 ? -1 : 0;
+}
+
+/* Only the node's first namespace has neigh/default. The loopback interface got its values from there. */
+static int write_setting(
+	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
+{
+	const char *model = s->family.v >= SYSCTL_NEIGH_IPV4 ? "lo" : "default";
+	char present[VALUE_SIZE], initial[VALUE_SIZE];
+	const char *value = s->value ? s->value : initial;
+	cleanup_close int fd = -1;
+
+	if (read_setting(job, job->sysctls->if_name, s, present, err) < 0 ||
+		(!s->value && read_setting(job, model, s, initial, err) < 0))
+		return -1;
+	if (equal_trimmed(present, value))
+		return 0;
+	fd = open_setting(job, job->sysctls->if_name, s, O_WRONLY, err);
+	if (fd < 0)
+		return -1;
+	if (write(fd, value, strlen(value)) < 0)
+		return err_errno(err, errno, "writing it");
+	return 0;
+}
+
+static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *err)
+{
+	const struct sysctl_job *job = ctx;
+
+	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
+		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
+			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
+				job->sysctls->if_name, s->leaf,
+				s->value ? s->value : "(default)");
+	return 0;
+}
+
+int sysctls_write(int netns_fd, int dir_fd, const struct netns_sysctl *sysctls, struct err *err)
+{
+	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
+
+	return inside_run(API_NETNS_SYSCTL, netns_fd, write_sysctls, &job, NULL, err);
+}
+
+/* The kernel shows numbers and times in its own form. */
+static bool has_value(const struct sysctl_setting *s, const char *present)
+{
+	char *end;
+	const long long wanted = strtoll(s->value, &end, 0);
+
+	if (end == s->value || end[strspn(end, SPACE)])
+		return equal_trimmed(present, s->value);
+	if (s->family.v >= SYSCTL_NEIGH_IPV4 && str_has_suffix(s->leaf, "_ms") && wanted >= 0)
+		return llabs(strtoll(present, NULL, 10) - wanted) < MAX_TICK_MS;
+	return strtoll(present, NULL, 10) == wanted;
+}
+
+void sysctls_compare(int dir_fd, const struct netns_sysctl *sysctls, struct differences *to)
+{
+	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
+	char present[VALUE_SIZE];
+	struct err err;
+
+	LIST_FOR_EACH (const struct sysctl_setting, s, &sysctls->settings) {
+		/* no message may show the secret */
+		if (!s->value || str_equal(s->leaf, "stable_secret") ||
+			read_setting(&job, sysctls->if_name, s, present, &err) < 0 ||
+			has_value(s, present))
+			continue;
+		present[strcspn(present, "\n")] = '\0';
+		difference_add(to, PART_SYSCTLS,
+			"the sysctl net.%s.%s.%s is %.40s instead of %s",
+			folders[s->family.v].name, sysctls->if_name, s->leaf, present,
+			s->value);
+	}
+}

@@ -1,0 +1,452 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include <inttypes.h>
+#include <linux/rtnetlink.h>
+
+#include "common/record/json_member.h"
+#include "statctl/diagnosis/device_diagnosis.h"
+
+#define PEER(d) ip_address_text(&(d)->peer->address).s
+
+static void drops(struct check *check)
+{
+	check->drops_connection = true;
+}
+
+static bool has_bad_check(const struct diagnosis *d, const char *name)
+{
+	LIST_FOR_EACH (const struct check, check, &d->report->checks)
+		if (check->result == CHECK_BAD && str_equal(check->name, name))
+			return true;
+	return false;
+}
+
+/* A route that is wrong because the pod lacks an address or one of netclaim's routes has the cure of that fault. */
+static const char *unless_explained(const struct diagnosis *d, const char *cure)
+{
+	return has_bad_check(d, "address") || has_bad_check(d, "lease") ||
+			       has_bad_check(d, "routing")
+		       ? NULL
+		       : cure;
+}
+
+/* --- the network's subnet and family ------------------------------------------------------ */
+
+static bool is_in_subnet(const struct diagnosis *d)
+{
+	for (size_t i = 0; i < d->found.addresses.n; i++) {
+		const struct ip_prefix own = ip_prefix_from(d->found.addresses.v[i]);
+
+		if (ip_prefix_has(&own, &d->peer->address))
+			return true;
+	}
+	return false;
+}
+
+static bool has_family(const struct diagnosis *d)
+{
+	for (size_t i = 0; i < d->found.addresses.n; i++)
+		if (ip_prefix_from(d->found.addresses.v[i]).bits == d->peer->address.bits)
+			return true;
+	return false;
+}
+
+static void blame_family(const struct diagnosis *d)
+{
+	const bool is_for_mtu =
+		has_bad_check(d, "mtu") || problem_find(d->row, PROBLEM_IMPAIRED);
+
+	drops(report_bad(d->report, "route",
+		is_for_mtu
+			? NULL
+			: unless_explained(d,
+				  "give the network a subnet of that family, and delete the pod"),
+		"the interface has no %s address",
+		ip_prefix_is_v6(&d->peer->address) ? "IPv6" : "IPv4"));
+}
+
+/* The peer is another host of the parent's LAN, and the pod has neither that subnet nor a router. */
+static bool is_in_other_subnet(const struct diagnosis *d)
+{
+	const struct ip_prefix of_node = ip_prefix_from(d->found.other_subnet);
+
+	return of_node.bits && ip_prefix_has(&of_node, &d->peer->address) &&
+	       !d->found.is_node.v && !d->found.router_answers.v && !d->found.route_is_own.v;
+}
+
+static void blame_subnet(const struct diagnosis *d)
+{
+	report_bad(d->report, "route",
+		"if the pod should be a host of that LAN, correct the network's subnet and delete the pod",
+		"%s is in the subnet %s of the parent's LAN, but the pod's address is not, so this interface does not carry their packets",
+		PEER(d), d->found.other_subnet);
+}
+
+/* --- the way of the pod's packets --------------------------------------------------------- */
+
+/* As in "by eth0 via 10.0.0.1 (table 100)". The caller frees it. */
+static char *describe_way(const struct way *way)
+{
+	struct buf text = BUF_INIT;
+
+	buf_printf(&text, "by %s", way->link);
+	if (way->gateway)
+		buf_printf(&text, " via %s", way->gateway);
+	if (way->table.v != RT_TABLE_MAIN)
+		buf_printf(&text, " (table %" PRId64 ")", way->table.v);
+	return buf_take(&text);
+}
+
+/* what: the packets, as the subject of a sentence. The router has a check of its own. */
+static void check_own_way(const struct diagnosis *d, const struct way *way, const char *what)
+{
+	const bool is_by_router = way->gateway && str_equal(way->gateway, d->found.router);
+	cleanup_free char *by = describe_way(way);
+
+	if (d->found.lacks_uplink.v && !d->found.is_node.v && !d->is_peer_on_node)
+		report_bad(d->report, "route", ADVICE_UPLINK,
+			LACKS_UPLINK ", so no packet reaches %s", PEER(d));
+	else if (way->next_hop.v == HOP_SILENT && !is_by_router)
+		report_bad(d->report, "route",
+			d->found.other_subnet && !d->found.router_answers.v
+				? "check the network's subnet, which is not the node's, and that this host is switched on"
+				: "check that this host is switched on, and in the pod's VLAN",
+			"the pod has looked for %s by ARP or neighbor discovery, and no host has answered",
+			way->gateway ? way->gateway : PEER(d));
+	else if (way->gateway && !is_by_router && way->next_hop.v != HOP_ANSWERS)
+		report_unchecked(d->report, "route",
+			"%s %s leave %s, but diagnose asks no other gateway than the network's router",
+			what, PEER(d), by);
+	else
+		report_good(d->report, "route", "%s %s leave %s", what, PEER(d), by);
+}
+
+static void check_way_in(const struct diagnosis *d)
+{
+	const struct way *in = d->found.ways->in;
+
+	if (in && in->refusal)
+		drops(report_bad(d->report, "route",
+			unless_explained(d,
+				"correct the routes, rules or rp_filter that a program in the pod has set"),
+			"the pod discards the packets from %s that arrive on %s, because %s",
+			PEER(d), in->link, in->refusal));
+}
+
+/* --- the peer calls the pod --------------------------------------------------------------- */
+
+/* hostAccess follows the configuration, so only the device's row has it. */
+static bool is_hidden_from_node(const struct diagnosis *d)
+{
+	json_auto_t *prepared = packed_open(d->row->prepared_device);
+	json_auto_t *offered = d->device ? packed_open(d->device->dev) : NULL;
+
+	return str_equal(d->row->manager, "macvlan") &&
+	       !str_equal(text_at(prepared, "Type"), "vlan") &&
+	       !alloc_row_is_on_bridge(d->row) &&
+	       !json_is_true(json_object_get(offered, "HostAccess"));
+}
+
+/* Returns whether it has found that the node cannot reach the pod. */
+static bool blame_host_access(const struct diagnosis *d)
+{
+	const char *no_access =
+		d->row->lacks_host_route.v ? problem_text(d->row, PROBLEM_INCOMPLETE) : NULL;
+
+	if (!d->found.is_node.v && !d->found.is_local_pod.v)
+		return false;
+	if (no_access)
+		report_bad(d->report, "route",
+			"remove the cause that is named above, or call the pod's cluster address",
+			"the node has no route to the pod: %s", no_access);
+	else if (is_hidden_from_node(d))
+		report_bad(d->report, "route",
+			"set hostAccess: true in a macvlan network, or call the pod's cluster address",
+			"%s is %s, which cannot reach a macvlan or ipvlan on the node's interface",
+			PEER(d),
+			d->found.is_node.v ? "the pod's own node" : "a pod of the same node");
+	return no_access || is_hidden_from_node(d);
+}
+
+static void blame_stray_answers(const struct diagnosis *d, const struct way *out)
+{
+	const bool lacks_router = !d->found.router && !is_in_subnet(d) &&
+				  (out->refusal || out->role.v == ROLE_CLUSTER);
+	cleanup_free char *by = out->refusal ? NULL : describe_way(out);
+
+	if (is_in_other_subnet(d))
+		blame_subnet(d);
+	else if (lacks_router)
+		report_bad(d->report, "route", unless_explained(d, "set the network's gateway"),
+			"%s is in another subnet, and the network has no router for the answers",
+			PEER(d));
+	else if (out->refusal)
+		drops(report_bad(d->report, "route",
+			unless_explained(d,
+				"remove that route or rule in the pod, or exempt the client from it"),
+			"the pod %s to %s, so it cannot answer", out->refusal, PEER(d)));
+	else
+		report_bad(d->report, "route",
+			unless_explained(d,
+				"a program in the pod, such as a VPN client, has added that route. Exclude the client's subnet from it, or give the pod the rule 'from ADDRESS-OF-THIS-INTERFACE' ahead of that program's"),
+			"answers to %s leave %s instead of by %s, where its requests arrive",
+			PEER(d), by, d->row->pod_if_name);
+}
+
+static void check_inbound_route(const struct diagnosis *d)
+{
+	const struct connection_ways *w = d->found.ways;
+	const bool is_of_cluster = d->found.is_node.v || d->found.is_local_pod.v ||
+				   (w->is_in_cluster.v && !is_in_subnet(d));
+
+	if (blame_host_access(d))
+		return;
+	if (w->out->link && w->out->role.v == ROLE_LOCAL) {
+		report_unchecked(d->report, "route",
+			"%s is the pod's own address; name the client instead", PEER(d));
+		return;
+	}
+	if (w->out->link && w->out->role.v == ROLE_OWN)
+		check_own_way(d, w->out, "answers to");
+	else if (w->out->link && (w->out->role.v == ROLE_CLAIMED ||
+					 (w->out->role.v == ROLE_CLUSTER && is_of_cluster)))
+		report_unchecked(d->report, "route",
+			"answers to %s leave by %s, and whether that network delivers them is unknown",
+			PEER(d), w->out->link);
+	else
+		blame_stray_answers(d, w->out);
+	check_way_in(d);
+	if (is_of_cluster && !d->found.is_node.v)
+		report_unchecked(d->report, "route",
+			"%s is in the cluster's network, which may give its requests the address of a node",
+			PEER(d));
+	if (w->unbound && w->unbound->refusal && w->out->link &&
+		!(d->found.netns && d->found.netns->listener.v == LISTENER_BOUND))
+		report_bad(d->report, "route",
+			"bind the server to this interface's address, or give the pod a route to the client",
+			"the pod %s to %s for a socket without an address, so a UDP server that listens on all addresses may be unable to answer",
+			w->unbound->refusal, PEER(d));
+}
+
+/* --- the pod calls the peer --------------------------------------------------------------- */
+
+/* The cluster and the default route stay on the pod's first interface, so that is no fault. */
+static void show_other_way(const struct diagnosis *d, const struct connection_ways *w)
+{
+	cleanup_free char *by = describe_way(w->out);
+	const char *why =
+		". That is right for the cluster and the internet. For a host behind this network's router, add routes: [{destination: SUBNET, viaRouter: true}]";
+
+	if (w->is_group.v)
+		why = ". Hosts of this network get them only if the program chooses the interface, or if the network has discovery: true";
+	else if (w->out->role.v == ROLE_ADDED)
+		why = ", which a program in the pod has added, such as a VPN client. Where that interface leads is unknown";
+	else if (d->found.is_node.v || d->found.is_local_pod.v)
+		why = ", through the cluster's network";
+	else if (w->is_in_cluster.v)
+		why = ", through the cluster's network. If the address is a ClusterIP, Cilium may translate it to an endpoint first";
+	else if (is_in_subnet(d))
+		why = ". That is right for an address of the cluster, as of a load balancer, and with sourceRoutingOnly";
+	report_unchecked(d->report, "route",
+		"packets to %s leave %s, and not by this interface%s", PEER(d), by, why);
+}
+
+static void check_outbound_route(const struct diagnosis *d)
+{
+	const struct connection_ways *w = d->found.ways;
+
+	if (w->out->refusal && !has_family(d))
+		blame_family(d);
+	else if (is_in_other_subnet(d))
+		blame_subnet(d);
+	else if (w->out->refusal)
+		report_bad(d->report, "route",
+			unless_explained(d,
+				"remove such a route or rule that the pod has added, or add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]"),
+			"the pod %s to %s", w->out->refusal, PEER(d))
+			->drops_connection =
+			w->address ||
+			!ip_prefix_is_v6(
+				&d->peer->address); /* IPv6 tries again with a source */
+	else if (w->out->role.v == ROLE_LOCAL)
+		report_good(d->report, "route", "%s is the pod's own address", PEER(d));
+	else if (w->out->role.v == ROLE_OWN)
+		check_own_way(d, w->out, "packets to");
+	else
+		show_other_way(d, w);
+	check_way_in(d);
+}
+
+/* --- filters ------------------------------------------------------------------------------ */
+
+static bool has_filter_of_pool(const struct diagnosis *d)
+{
+	if (d->pool)
+		return packet_filter_field(&d->pool->packets) != NULL;
+	return d->row->filter && d->row->filter->rules.v > 1;
+}
+
+/* The chains of the pool's filter end with 1, and those of the claim's with the next number. */
+static void blame_own_filter(
+	const struct diagnosis *d, const struct firewall_verdict *v, const char *connection)
+{
+	const bool is_of_pool = has_filter_of_pool(d) && str_has_suffix(v->chain, "-1"),
+		   is_ingress = v->cause.v == DROP_INGRESS;
+	const char *cure = is_ingress ? "allow this connection in that ingress"
+				      : "allow this connection in that egress";
+
+	if (is_of_pool && !d->pool)
+		cure = "delete the pod, or restore the network; a running pod keeps the filter of a network that was removed or renamed";
+	drops(report_bad(d->report, "filter", cure,
+		"netclaim's filter drops connections %s: no rule in %s of %s%s%s allows them",
+		connection, drop_cause_names[v->cause.v], is_of_pool ? "pool " : "the claim",
+		is_of_pool ? d->row->logical_pool : "",
+		is_of_pool && !d->pool ? ", which was removed," : ""));
+}
+
+/* The caller frees the result. */
+static char *describe_rule(const struct firewall_verdict *v)
+{
+	if (!v->handle.set)
+		return xasprintf("the policy of the chain %s in the nftables table '%s'",
+			v->chain, v->table);
+	return xasprintf("the rule with the handle %" PRId64
+			 " in the chain %s of the nftables table '%s'",
+		v->handle.v, v->chain, v->table);
+}
+
+static void blame_firewall(
+	const struct diagnosis *d, const struct firewall_verdict *v, const char *connection)
+{
+	const bool is_netclaims = v->cause.set && !has_difference(d, PART_NFTABLES);
+	const char *cure =
+		v->cause.set
+			? NULL
+			: "allow them in the pod's firewall; 'nft -a list ruleset' in the pod shows the handles";
+	cleanup_free char *rule = describe_rule(v);
+
+	if (is_netclaims && v->cause.v <= DROP_EGRESS)
+		blame_own_filter(d, v, connection);
+	else if (is_netclaims)
+		report_bad(d->report, "filter",
+			"turn antiSpoofing off in the network, if the pod is a DHCP server or has to send from another IP or MAC address",
+			"antiSpoofing drops the pod's packets of connections %s", connection)
+			->drops_connection = v->packet.v != PACKET_NEIGHBOR;
+	else if (v->packet.v == PACKET_NEIGHBOR)
+		report_bad(d->report, "filter", cure,
+			"%s drops packets of %s, which connections %s need", rule,
+			ip_prefix_is_v6(&d->peer->address) ? "neighbor discovery (ICMPv6)"
+							   : "ARP",
+			connection);
+	else
+		drops(report_bad(d->report, "filter", cure, "%s drops the %s of connections %s",
+			rule, v->packet.v == PACKET_ANSWER ? "answers" : "requests",
+			connection));
+}
+
+static void check_firewall(const struct diagnosis *d)
+{
+	const struct netns_findings *n = d->found.netns;
+	const struct firewall_verdict *v = n ? n->firewall : NULL;
+	cleanup_free char *connection = diagnosed_peer_describe(d->peer);
+	cleanup_free char *rule = v && v->chain ? describe_rule(v) : NULL;
+
+	if (!v)
+		report_unchecked(d->report, "filter", "%s",
+			!n || n->unread_ruleset ? "the pod's nftables could not be read"
+						: "the connection has no route");
+	else if (v->fate.v == FATE_DROPPED)
+		blame_firewall(d, v, connection);
+	else if (v->fate.v == FATE_PASSES)
+		report_good(d->report, "filter",
+			"the pod's nftables allow connections %s, and their answers",
+			connection);
+	else if (!d->peer->port)
+		report_unchecked(d->report, "filter",
+			"the pod's nftables may allow only some connections %s; name a port",
+			connection);
+	else
+		report_unchecked(d->report, "filter",
+			"%s has an expression '%s', whose effect on this connection is unknown",
+			rule ? rule : "a rule", v->doubt ? v->doubt : "?");
+	if (n && n->has_legacy_tables.v)
+		report_unchecked(d->report, "filter",
+			"the pod also uses iptables-legacy; run 'iptables-legacy-save' there");
+	if (d->found.has_xdp.v)
+		report_unchecked(d->report, "filter",
+			"the interface has an XDP program, which may drop packets");
+}
+
+static void check_filter_without_peer(const struct diagnosis *d)
+{
+	const struct packet_filter *filters[] = {d->pool ? &d->pool->packets : NULL,
+		d->row->config ? &d->row->config->packets : NULL};
+
+	for (size_t i = 0; i < ARRAY_SIZE(filters); i++)
+		if (filters[i] && filters[i]->egress.v && filters[i]->ingress.v &&
+			filters[i]->egress.n + filters[i]->ingress.n == 0)
+			report_bad(d->report, "filter", "add rules to its ingress or egress",
+				"netclaim's filter of %s%s allows no connection at all",
+				i ? "the claim" : "pool ", i ? "" : d->row->logical_pool);
+	if (d->row->filter && !has_bad_check(d, "filter"))
+		report_unchecked(d->report, "filter",
+			"the interface has a filter, but no connection was named");
+}
+
+/* --- the server --------------------------------------------------------------------------- */
+
+/* NAT in the pod may lead a connection to another socket. It makes the filter's verdict uncertain. */
+static void check_server(const struct diagnosis *d)
+{
+	const struct netns_findings *n = d->found.netns;
+	const bool may_translate = !n || !n->firewall ||
+				   n->firewall->fate.v == FATE_UNCERTAIN ||
+				   n->has_legacy_tables.v;
+	cleanup_free char *port = xasprintf(
+		"%s port %" PRId64, transport_names[d->peer->transport], d->peer->port);
+	const char *called = d->found.ways->address;
+
+	if (!n || !n->listener.set)
+		report_unchecked(
+			d->report, "server", "the kernel has not listed the pod's sockets");
+	else if (n->listener.v >= LISTENER_BOUND)
+		report_good(d->report, "server", "a program listens on %s", port);
+	else if (n->listener.v == LISTENER_NONE)
+		report_unchecked(d->report, "server",
+			"no program in the pod listens on %s at the moment", port);
+	else if (may_translate || config_interface(d->row->config)->vrf)
+		report_unchecked(d->report, "server", "a program listens on %s, but not on %s",
+			port, called);
+	else
+		report_bad(d->report, "server",
+			"have the program listen on all addresses, such as 0.0.0.0 or ::",
+			"a program in the pod listens on %s of %s, but not of %s", port,
+			n->listener_address ? n->listener_address : "another interface",
+			called);
+}
+
+/* --- the connection ----------------------------------------------------------------------- */
+
+void check_connection(const struct diagnosis *d)
+{
+	const struct connection_ways *w = d->found.ways;
+
+	if (!d->peer->address.bits) {
+		check_filter_without_peer(d);
+	} else if (!d->shows_connection) {
+		return;
+	} else if (!d->found.is_compared.v) {
+		report_unchecked(d->report, "route",
+			"statd or the device's manager is older than statctl");
+	} else if (!w) {
+		blame_family(d);
+	} else if (w->is_service.v && !d->peer->is_client) {
+		report_unchecked(d->report, "route",
+			"%s is the ClusterIP of a Service. Cilium may translate it before the pod's routes and filter see it, so run diagnose with the address of the Service's endpoint, too",
+			PEER(d));
+	} else {
+		(d->peer->is_client ? check_inbound_route : check_outbound_route)(d);
+		check_firewall(d);
+		if (d->peer->is_client && d->peer->port)
+			check_server(d);
+	}
+}

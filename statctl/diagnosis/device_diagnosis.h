@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Turns what was observed of one device into checks. A check is good only if its subject was looked at. The pod's
+ * configuration chooses the words and the cure of a fault, and never makes a check good.
+ */
+
+#include "common/wire/api_query.h"
+#include "statctl/diagnosis/diagnose_peer.h"
+#include "statctl/diagnosis/report.h"
+
+struct diagnosis {
+	const struct alloc_row *row;
+	const struct pool_status *pool;  /* may be NULL */
+	const struct device_row *device; /* likewise */
+	bool has_dhcp_client;            /* ipam-dhcp is connected */
+	const struct diagnosed_peer *peer;
+	bool is_peer_on_node;  /* a device of this node has the peer's address */
+	bool shows_connection; /* no other device of the pod is closer to the connection */
+	struct link_findings found;
+	bool is_inspected;     /* found is set */
+	bool has_no_interface; /* netclaim puts no link of the device into the pod */
+	struct device_report *report;
+};
+
+/* device_checks.c: all checks, from the cable up. */
+void check_device(const struct diagnosis *d);
+
+/* connection_checks.c: the routes, filters and server of the connection with the peer. */
+void check_connection(const struct diagnosis *d);
+
+static inline bool has_difference(const struct diagnosis *d, enum pod_part part)
+{
+	const struct differences *list = part >= PART_SYSCTLS && d->found.netns
+						 ? &d->found.netns->differences
+						 : &d->found.differences;
+
+	LIST_FOR_EACH (const struct difference, difference, list)
+		if (difference->part.v == part)
+			return true;
+	return false;
+}
+
+/* Whether the connection's packets have to pass this device. */
+static inline bool carries_connection(const struct diagnosis *d)
+{
+	const struct way *out = d->found.ways ? d->found.ways->out : NULL;
+
+	return d->peer->is_client || (out && out->link && out->role.v == ROLE_OWN);
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/status/diagnosis.h"
+
+#include "common/wire/api_query.h"
+#include "statd/addresses/link_sysctls.h"
+#include "statd/plan/claim_filter.h"
+#include "statd/steps/steps.h"
+#include "statd/upkeep/findings.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/inspection.h"
+
+struct diagnosis {
+	struct statd *s;
+	struct rpc_call *call;
+	char *key;
+	struct diagnose_request request;
+	struct link_findings found;
+};
+
+static void diagnosis_free(struct diagnosis *d)
+{
+	rec_fini(api_method_info(API_DIAGNOSE)->request, &d->request);
+	rec_fini(&rec_link_findings, &d->found);
+	free(d->key);
+	free(d);
+}
+
+/* --- netnsd ------------------------------------------------------------------------------- */
+
+static void on_namespace_read(
+	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
+{
+	struct diagnosis *d = ctx;
+
+	if (err) {
+		d->found.uninspected =
+			xstrdup(err->kind == ERR_NO_METHOD ? "netnsd is older than statd"
+							   : err->message);
+	} else {
+		d->found.netns = xcalloc(1, sizeof(*d->found.netns));
+		rec_copy(&rec_netns_findings, d->found.netns, result);
+	}
+	rpc_reply(d->call, &d->found, NULL);
+	diagnosis_free(d);
+}
+
+/* A table that is behind its description, or is of a pool that was removed, is only looked for. */
+static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
+{
+	const struct statd *s = d->s;
+	const struct row_filter present = filter_present(row),
+				wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
+	const int netns_fd = sandbox_netns(&s->sandboxes, row->sandbox_id);
+	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
+	struct netns_guard guard = guard_request(s, row);
+	struct udp_answers answers = answers_of_sandbox(s, row->sandbox_id, NULL);
+	struct netns_verify kept = {0};
+	struct netns_inspect request = {.kept = &kept,
+		.peer = d->request.destination,
+		.connection = d->request.connection,
+		.ways = d->found.ways};
+	struct filter_request filter;
+
+	filter_request_init(s, row, &filter);
+	link_sysctls(row->config, &sysctls);
+	if (sysctls.settings.n > 0)
+		request.sysctls = &sysctls;
+	if (present.rules.v && present.rules.v == wanted.rules.v &&
+		!filter_is_unknown(&s->config.spec.pools, row))
+		request.filter = &filter.message;
+	else if (present.rules.v)
+		kept.filter = filter.message.name;
+	if (filter_has_guard_table(row) && present.anti_spoofing.v == wanted.anti_spoofing.v &&
+		!problem_find(row, PROBLEM_INCOMPLETE))
+		request.guard = &guard;
+	else if (filter_has_guard_table(row) && present.anti_spoofing.v)
+		kept.guard = guard.if_name;
+	if (row->answers && !row->answers->is_due.v)
+		request.answers = &answers;
+	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_INSPECT, &request,
+		&netns_fd, 0, on_namespace_read, d);
+	filter_request_fini(&filter);
+	strlist_fini(&guard.addresses);
+	rec_fini(&rec_udp_answers, &answers);
+	free(sysctls.settings.v);
+}
+
+/* --- the manager -------------------------------------------------------------------------- */
+
+static bool is_service_address(const struct statd *s, const char *text)
+{
+	const struct ip_prefix address = ip_prefix_from(text);
+
+	for (size_t i = 0; i < s->service_subnets.subnets.n; i++) {
+		const struct ip_prefix subnet = ip_prefix_from(s->service_subnets.subnets.v[i]);
+
+		if (ip_prefix_has(&subnet, &address))
+			return true;
+	}
+	return false;
+}
+
+static void on_link_inspected(
+	void *ctx, const struct link_findings *found, const struct err *err)
+{
+	struct diagnosis *d = ctx;
+	const struct alloc_row *row =
+		found ? table_get(d->s->tables.allocations, d->key) : NULL;
+
+	if (found && found->is_up.set && row_can_be_inspected(d->s, row)) {
+		rec_copy(&rec_link_findings, &d->found, found);
+		if (row->change)
+			d->found.is_changing = (struct rec_bool){true, true};
+		if (d->found.ways && is_service_address(d->s, d->request.destination))
+			d->found.ways->is_service = (struct rec_bool){true, true};
+		read_namespace(d, row);
+		return;
+	}
+	if (found)
+		rpc_reply(d->call, found, NULL);
+	else if (err)
+		rpc_reply_err(d->call, err);
+	else
+		rpc_call_drop(d->call);
+	diagnosis_free(d);
+}
+
+static const char *or_empty(const char *text)
+{
+	return text ? text : "";
+}
+
+void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, int *fds UNUSED)
+{
+	const struct diagnose_request *r = request;
+	struct diagnosis *d = NEW(struct diagnosis, .s = statd, .call = call);
+	struct err err;
+
+	rec_copy(api_method_info(API_DIAGNOSE)->request, &d->request, r);
+	FOR_EACH_ROW (at, d->s, ALLOC_BY_CLAIM, r->claim_uid)
+		if (str_equal(alloc_row_of(at)->device_name, r->device) &&
+			str_equal(or_empty(alloc_row_of(at)->share_id), or_empty(r->share_id)))
+			str_replace(&d->key, at->key);
+	if (d->key && inspection_order(d->s, d->key,
+			      &(struct inspection_order){d->request.destination,
+				      d->request.connection, on_link_inspected, d}))
+		return;
+	(void)err_set(&err, d->key ? ERR_BUSY : ERR_NOT_FOUND,
+		d->key ? "device %s is being checked already: try again in two seconds"
+		       : "the claim does not have device %s",
+		r->device);
+	rpc_reply_err(call, &err);
+	diagnosis_free(d);
+}

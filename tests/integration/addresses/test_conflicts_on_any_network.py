@@ -1,0 +1,91 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Another holder of the pod's address that no ARP request of the node reaches."""
+
+import pytest
+
+from lan_node import NETWORK, LanNode, addresses_of, kinds, pod_named
+from procs import wait_for
+from world import ROUTER, UPLINK, WIRE, configure, reaches
+
+pytestmark = pytest.mark.needs_root
+
+FIRST = "192.0.2.200"
+TAKEN = {"IPv4": "10.8.0.16/24", "IPv6": "fd00:8::16/64"}
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    world.cable("second")
+    configure(world.node, "link set second up", "link show second")
+    return LanNode(procs, rundir, world)
+
+
+def on_wire(address, **more):
+    """The node has this network's link, but no address on it."""
+    return {"name": "lan", "parent": "second", "address": address} | more
+
+
+def macvlan_of_multus(world, address, kind="macvlan mode bridge"):
+    pod = world.pod()
+    configure(world.node, f"link add link {UPLINK} name net1 netns {pod.path} type {kind}")
+    configure(pod, f"address add {address}/24 dev net1", "link set net1 up", "link show net1")
+    assert reaches(pod, ROUTER[0])
+    return pod
+
+
+def conflict_line(node):
+    lines = node.statctl("diagnose", "web").splitlines()
+    return next(line for line in lines if line.startswith("  conflict"))
+
+
+@pytest.mark.slow
+def test_look_after_the_attach_finds_it_where_the_node_has_no_address(node, world):
+    world.peer.ip(f"address add {TAKEN['IPv4']} dev {WIRE}")
+    node.start_networks(on_wire(TAKEN["IPv4"]))
+    with pod_named(node, "web"):
+        wait_for(lambda: kinds(node) == ["address-conflict"], 10, "the problem")
+
+
+@pytest.mark.parametrize("family", TAKEN)
+def test_diagnose_finds_it_through_anti_spoofing(node, world, family):
+    node.start_networks(on_wire(TAKEN[family], antiSpoofing=True))
+    with pod_named(node, "web"):
+        assert "no other host" in conflict_line(node)
+        world.peer.ip(f"address add {TAKEN[family]} dev {WIRE}" + " nodad" * (family == "IPv6"))
+        assert f"{world.peer.links()[WIRE]['address']} also has" in conflict_line(node)
+
+
+@pytest.mark.in_vm
+@pytest.mark.parametrize("family", TAKEN)
+def test_ipvlan_finds_it(node, world, family):
+    node.start_networks(on_wire(TAKEN[family], type="ipvlan"))
+    with pod_named(node, "web"):
+        assert "no other host" in conflict_line(node)
+        world.peer.ip(f"address add {TAKEN[family]} dev {WIRE}" + " nodad" * (family == "IPv6"))
+        assert "also has" in conflict_line(node)
+
+
+@pytest.mark.in_vm
+def test_ipvlan_of_another_program_is_skipped(node, world):
+    macvlan_of_multus(world, FIRST, "ipvlan mode l2")
+    node.start_networks(NETWORK | {"type": "ipvlan"})
+    with pod_named(node, "web") as use:
+        assert addresses_of(use.pod) == ["192.0.2.201"]
+
+
+def test_without_net_raw_it_is_not_checked(node, monkeypatch):
+    without = ["/usr/bin/setpriv", "--bounding-set=-net_raw"]
+    monkeypatch.setattr(node, "via_of", lambda name, usual=node.via_of: [*usual(name), *without])
+    node.start_networks(on_wire(TAKEN["IPv4"]))
+    with pod_named(node, "web"):
+        assert "not checked" in (line := conflict_line(node)) and "NET_RAW" in line
+
+
+def test_macvlan_of_another_program_is_skipped_or_reported(node, world):
+    macvlan_of_multus(world, FIRST)
+    node.start_networks(NETWORK)
+    with pod_named(node, "web") as use:
+        (own,) = addresses_of(use.pod)
+        assert own != FIRST
+        later = macvlan_of_multus(world, own)
+        assert f"{later.links()['net1']['address']} also has" in conflict_line(node)
