@@ -11,6 +11,8 @@
  *	         ├─▶ ipv4
  *	         └─▶ ipv6 ─▶ ipv6-own
  */
+#include <linux/if_addr.h>
+#include <linux/if_link.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -94,6 +96,31 @@ static int add_link(
 	return 0;
 }
 
+/* A temporary address has lifetimes, and the prefix of an address from SLAAC. */
+static bool is_advertised(const struct address_list *present, const struct link_address *a)
+{
+	LIST_FOR_EACH (const struct link_address, other, present)
+		if (other->flags & IFA_F_MANAGETEMPADDR &&
+			(other == a ||
+				(a->is_temporary && ip_prefix_has(&other->local, &a->local))))
+			return true;
+	return false;
+}
+
+/* If the kernel does not show which link-local address it has made, each one counts. */
+static bool is_generated(const struct link_info *link, const struct address_list *present,
+	const struct link_address *a)
+{
+	if (!ip_prefix_is_v6(&a->local) || !ip_prefix_is_link_local(&a->local))
+		return false;
+	LIST_FOR_EACH (const struct link_address, other, present)
+		if (ip_prefix_is_link_local(&other->local) &&
+			link_address_is_of_the_kernel(other))
+			return link_address_is_of_the_kernel(a);
+	return link->addr_gen_mode != IN6_ADDR_GEN_MODE_NONE;
+}
+
+/* The request names the addresses that netclaim has given. The link may also have some that the pod has added. */
 static int read_own(struct nl *nl, const struct netns_guard *r, const struct link_info *link,
 	const struct link_list *links, struct own *ret, struct err *err)
 {
@@ -106,7 +133,8 @@ static int read_own(struct nl *nl, const struct netns_guard *r, const struct lin
 	if (nl_address_list_all(nl, link->ifindex, &present, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_address, address, &present)
-		if (!address->is_duplicate)
+		if (!address->is_duplicate && (is_generated(link, &present, address) ||
+						      is_advertised(&present, address)))
 			add_address(ret, &address->local, r->autoconf.v);
 	for (size_t i = 0; i < r->addresses.n; i++)
 		if (ip_prefix_parse(r->addresses.v[i], &ip))

@@ -74,7 +74,7 @@ RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send
 	REC_BOOL(struct netns_guard, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
 		"it sends only from its own addresses"),
 	REC_STRLIST(struct netns_guard, addresses, "addresses", REC_OPTIONAL, NETNS_MAX_SOURCES,
-		NULL, "its own, beside those that it has now"),
+		NULL, "its own, beside its link-local and SLAAC addresses"),
 	REC_BOOL(struct netns_guard, autoconf, "autoconf", REC_OPTIONAL,
 		"it may get addresses in the prefixes that routers advertise"),
 	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,

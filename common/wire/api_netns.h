@@ -39,7 +39,7 @@ struct netns_filter {
 struct netns_guard {
 	const char *if_name; /* of a bond it includes the members */
 	struct rec_bool anti_spoofing;
-	struct strlist addresses; /* beside those that the link has now */
+	struct strlist addresses; /* beside the link's link-local and SLAAC addresses */
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
 	struct rec_int unbridged; /* as above */

@@ -272,6 +272,8 @@ struct netns_guard guard_request(const struct statd *s, const struct alloc_row *
 	};
 
 	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);
+	if (config_interface(row->config)->addressing.v == ADDRESSING_INHERIT)
+		strlist_add_all(&request.addresses, &row->addresses);
 	for (size_t i = 0; row->config && i < row->config->neighbors.n; i++)
 		if (row->config->neighbors.v[i].proxy.v)
 			strlist_add(&request.addresses,

@@ -45,7 +45,7 @@ struct ip_prefix nl_ip_or_none(const struct nlattr *attr)
 }
 
 /* The kernel gives these by itself, when the link is up or by a router's advertisement. */
-static bool is_of_the_kernel(const struct link_address *a)
+bool link_address_is_of_the_kernel(const struct link_address *a)
 {
 	return a->proto == PROTO_LO || a->proto == PROTO_RA || a->proto == PROTO_LL;
 }
@@ -95,7 +95,7 @@ static int on_address(struct nl_msg *msg, void *ctx)
 
 	if (h->list.n == MAX_ADDRESSES || nlmsg_hdr(msg)->nlmsg_type != RTM_NEWADDR ||
 		!h->ifindex || nl_address_read(nlmsg_hdr(msg), &address) != h->ifindex ||
-		(!h->all && (address.is_temporary || is_of_the_kernel(&address))))
+		(!h->all && (address.is_temporary || link_address_is_of_the_kernel(&address))))
 		return NL_OK;
 	LIST_ADD(&h->list, address);
 	return NL_OK;

@@ -227,6 +227,8 @@ struct link_address {
 LIST_TYPE(address_list, struct link_address);
 #define cleanup_address_list __attribute__((cleanup(address_list_fini)))
 
+/* Whether its proto shows that the kernel has added it. Older kernels do not show that. */
+bool link_address_is_of_the_kernel(const struct link_address *a);
 /* Lists the permanent addresses of a link in the kernel's order, without those that the kernel has
  * added itself. *ret is zeroed. */
 int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);

@@ -13,8 +13,9 @@ import frames
 from child_node import link_in
 from filter_node import FilterNode, at, own
 from frames import arp_reply, discovery, ip, ports
+from lan_node import LanNode
 from procs import wait_for
-from world import PEER, reaches
+from world import HOST, PEER, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -139,6 +140,65 @@ def test_child_follows_the_mac_address_of_its_parent(node, mode):
         node.world.peer.ip("neighbor flush all")
         wait_for(lambda: reaches(use.pod, PEER[0]), 20, "an answer")
         assert OTHER_MAC in node.statctl("explain", "lan-0")
+
+
+def set_tables_again(node, use):
+    use.pod.run("nft", "flush ruleset")
+    node.restart("statd")
+    use.attach()
+    wait_for(lambda: "chain sources" in use.pod.run("nft", "list ruleset"), 5, "the table")
+
+
+def test_addresses_that_the_pod_has_added_stay_forbidden_in_a_new_table(node):
+    node.start_filtered(antiSpoofing=True)
+    with node.use(0, at(5)) as use, node.use(1, at(6)) as sibling:
+        added = {
+            "10.8.0.99": "/24",
+            "fd00:8::99": "/64 nodad",
+            "fd00:8::98": "/64 nodad valid_lft 600 preferred_lft 600",
+            "fe80::97": "/64 nodad",
+        }
+        configure(use.pod, *(f"address add {a}{rest} dev net1" for a, rest in added.items()))
+        set_tables_again(node, use)
+        mac = link_in(use.pod)["address"]
+        sent = {
+            a: frames.ethernet(mac, *ip(a, ALL6 if ":" in a else ALL, UDP, ports(5000, 53)))
+            for a in (OWN, OWN6, *added)
+        }
+        assert arrivals(node, use, sibling, sent, False) == [{OWN, OWN6}] * 2
+
+
+def test_slaac_address_is_allowed_in_a_new_table(node):
+    """With stable-privacy it has another identifier than the link-local address."""
+    sysctls = {"stable_secret": "fd00::1", "accept_dad": "0"}
+    interface = {"addrGenMode": "stable-privacy"}
+    prefix = struct.pack("!BBBBII4x", 3, 4, 64, 0xC0, 600, 600)  # RFC 4861, 4.6.2
+    prefix += socket.inet_pton(socket.AF_INET6, "fd00:9::")
+    peer = node.world.peer
+    node.start_filtered(antiSpoofing=True)
+    peer.ip("address add fe80::8/64 dev wire nodad")
+    peer.ip("address add fd00:9::1/64 dev wire nodad")
+    with node.use(0, at(5, interface=interface, interfaceSysctlIPv6=sysctls)) as use:
+        with peer.entered(), socket.socket(socket.AF_INET6, socket.SOCK_RAW, ICMP6) as router:
+            index = socket.if_nametoindex("wire")
+            router.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
+            router.bind(("fe80::8", 0, 0, index))
+            router.sendto(ADVERTISEMENT + prefix, (ALL6, 0, 0, index))
+        wait_for(lambda: "fd00:9:" in use.pod.ip("address show net1"), 5, "the address")
+        set_tables_again(node, use)
+        assert source_seen(use.pod, peer, "fd00:9::1").startswith("fd00:9:")
+
+
+def test_inherited_addresses_are_allowed(procs, rundir, world):
+    node, inherited, added = LanNode(procs, rundir, world), "192.0.2.50", "192.0.2.51"
+    node.start_on_lan("vf", spec={"pools": [{"name": "lan", "filter": {}, "antiSpoofing": True}]})
+    world.node.ip(f"address add {inherited}/24 dev fn0")
+    with node.claim({"addressing": "Inherit"}) as use:
+        assert source_seen(use.pod, world.host, HOST[0]) == inherited
+        use.pod.ip(f"address add {added}/24 dev net1")
+        set_tables_again(node, use)
+        assert source_seen(use.pod, world.host, HOST[0]) == inherited
+        assert not source_seen(use.pod, world.host, HOST[0], added, seconds=0.2)
 
 
 # --- bandwidth
