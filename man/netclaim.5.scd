@@ -1254,7 +1254,7 @@ eth0. An _unbound_ socket is a socket that is bound neither to the claimed inter
   *netclaim-operatord*(8) writes these addresses into the configuration's annotation _netclaim-service-addresses_. The
   interface's routers and the claimed addresses of the node's pods are left out.
 - With _spec.nodesViaEth0_: in the same way, packets of unbound sockets to the addresses of all Nodes, including the pod's
-  own, and of the API server.
+  own, and of the API server. The interface's routers are then not left out.
 - If _spec.clusterSubnets_ is not set: packets to the /16 or /48 around the address of eth0. This only overrides a
   default route of the claimed interface, not its other routes.
 - With _defaultRoute: Preferred_: packets to the _destination_ of each entry of _rules_ that has no other selector and

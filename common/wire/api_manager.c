@@ -168,6 +168,8 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 		"which the pod keeps reaching by its own interface"),
 	REC_BOOL(struct device_attach, guess_pods, "guessPods", REC_OPTIONAL,
 		"the subnet of the pods is derived from the pod's own address"),
+	REC_BOOL(struct device_attach, has_nodes, "hasNodes", REC_OPTIONAL,
+		"serviceAddresses includes the nodes and the API server, so routers are not left out"),
 	REC_STRLIST(struct device_attach, service_addresses, "serviceAddresses", REC_OPTIONAL,
 		MAX_SERVICE_SPANS, NULL,
 		"spans of load balancer and external addresses, which the pod keeps reaching by its own interface"),

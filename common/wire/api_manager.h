@@ -128,6 +128,7 @@ struct device_attach {
 	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
 	struct strlist
 		service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
+	struct rec_bool has_nodes; /* service_addresses includes the nodes and the API server */
 	/* only for a manager with ABILITY_UPDATE */
 	struct rec_bool
 		lacks_services; /* cluster_subnets is incomplete, so no rule is removed */

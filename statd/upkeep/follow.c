@@ -76,7 +76,7 @@ static int64_t half_hash_of(const struct strlist *subnets)
 	return (int64_t)(siphash_stable(all, strlen(all)) % HALF_HASHES);
 }
 
-/* A hash in two halves. The first covers clusterSubnets and the addresses of Services. The second covers the
+/* A hash in two halves. The first covers clusterSubnets, nodesViaEth0 and the addresses of Services. The second covers the
  * ServiceCIDRs, and keeps its value while they are unknown. */
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
@@ -87,9 +87,9 @@ static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *r
 		return row->cluster_hash;
 	watch_services(s);
 	list_service_addresses(s, &addresses);
-	configured =
-		(half_hash_of(&s->config.spec.cluster_subnets) + half_hash_of(&addresses)) %
-		HALF_HASHES;
+	configured = (half_hash_of(&s->config.spec.cluster_subnets) + half_hash_of(&addresses) +
+			     s->config.spec.nodes_via_eth0.v) %
+		     HALF_HASHES;
 	services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
 					   : half_hash_of(&s->service_subnets.subnets);
 	return (struct rec_int){configured * HALF_HASHES + services, true};
@@ -313,6 +313,8 @@ void attach_add_cluster(
 	strlist_add_all(&to->cluster_subnets, configured);
 	strlist_add_all(&to->cluster_subnets, &s->service_subnets.subnets);
 	list_service_addresses(s, &to->service_addresses);
+	if (s->config.spec.nodes_via_eth0.v)
+		to->has_nodes = (struct rec_bool){true, true};
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
 	to->lacks_services = (struct rec_bool){lacks_services, lacks_services};
 	FOR_EACH_ALLOC_ROW_WITH (other, &s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)

@@ -797,7 +797,8 @@ START_TEST(plan_of_a_pod)
 	const char *const addresses[] = {c->address, c->second_address};
 	const size_t n_links = c->second_address ? 2 : 1;
 	struct node_net node;
-	const struct link_cluster cluster = {&node, NULL, &subnets, c->guesses_pods, &services};
+	const struct link_cluster cluster = {
+		&node, NULL, &subnets, c->guesses_pods, .service_addresses = &services};
 	cleanup_free char *answered = NULL;
 	struct cluster_plan plan = {0};
 	struct device_config configs[2];
@@ -928,7 +929,8 @@ START_TEST(plan_is_limited)
 		.routes = "10.0.0.0/8 net1 kernel; 0.0.0.0/0 net1 via 10.0.0.1 metric 900"};
 	cleanup_free char *addresses = NULL;
 	struct node_net node;
-	const struct link_cluster cluster = {&node, NULL, &subnets, false, &services};
+	const struct link_cluster cluster = {
+		&node, NULL, &subnets, false, .service_addresses = &services};
 	struct cluster_plan plan = {0};
 	struct device_config config;
 	struct claimed_link link = {.info = &infos[0], .config = &config};

@@ -565,17 +565,20 @@ static void remove_if_named(
 		ip_set_remove(from, &destination);
 }
 
-/* The addresses of Services that the link's routes cover, without the link's routers. */
+/* The addresses of Services that the link's routes cover. The link's routers are left out, unless one of them may be a
+ * node or the API server. The pod can still use such a router as a next hop. */
 static struct ip_set covered_services(const struct planning *k)
 {
 	cleanup_ip_set struct ip_set services = ip_set_parse(k->cluster->service_addresses);
 	cleanup_ip_set struct ip_set wanted = ip_set_of_family(&services, k->v6), covered = {0};
 
-	remove_address(&wanted, &k->link->router.gateway);
+	if (!k->cluster->has_nodes)
+		remove_address(&wanted, &k->link->router.gateway);
 	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
 		if (!is_in_force(k, route))
 			continue;
-		remove_address(&wanted, &route->gateway);
+		if (!k->cluster->has_nodes)
+			remove_address(&wanted, &route->gateway);
 		remove_if_named(&wanted, &services, route);
 		ip_set_append(&covered, ip_span_of(&route->destination));
 	}

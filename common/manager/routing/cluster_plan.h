@@ -26,6 +26,7 @@ struct link_cluster {
 	bool guesses_pods;             /* subnets does not have those of the pods */
 	const struct strlist
 		*service_addresses; /* spans of load balancer and external addresses */
+	bool has_nodes; /* service_addresses includes the nodes and the API server */
 };
 
 /* Whether a link may need a rule. Asks nothing of the kernel. */

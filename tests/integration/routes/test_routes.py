@@ -134,6 +134,20 @@ def announce(use, addresses):
     use.attach()
 
 
+@pytest.mark.parametrize("gateway", [{}, {"gateway": ROUTER[0]}], ids=["node's", "network's"])
+def test_api_server_at_the_routers_address_is_reached_by_eth0(node, world, gateway):
+    preferred = {"parameters": {"interface": {"defaultRoute": "Preferred"}}} if gateway else {}
+    node.start_networks(NETWORK | gateway | preferred, nodesViaEth0=True)
+    with Use(node, "lan-0", None) as use:
+        (own,) = addresses_of(use.pod)
+        announce(use, ROUTER[0])
+        assert way(use.pod, ROUTER[0]) == "eth0"
+        use.pod.ip(f"route add 203.0.113.0/24 via {ROUTER[0]}")
+        assert way(use.pod, "203.0.113.1") == way(use.pod, ROUTER[0], own) == "net1"
+        assert source_seen(world.peer, use.pod, own, OUTSIDE[0])
+        assert not gateway or source_seen(use.pod, world.peer, OUTSIDE[0]) == own
+
+
 @pytest.mark.parametrize("kind", POD_NETWORK_KINDS)
 def test_addresses_of_services_stay_on_eth0(procs, rundir, kind):
     with World(kind) as world:
