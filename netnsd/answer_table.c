@@ -37,7 +37,7 @@
 #define REQUESTS "requests"
 #define FORGET   "forget-other-calls"
 #define ANSWERS  "answers"
-#define CORRECT  "correct-source"
+#define CORRECT  ANSWER_TABLE_CHAIN
 
 struct pod_address {
 	struct ip_prefix ip;

@@ -152,7 +152,7 @@ static size_t add_neighbor_packets(struct ends e, struct example_packet *out)
 
 	if (e.way->gateway)
 		e.peer = ip_prefix_from(e.way->gateway);
-	if (e.way->role.v != ROLE_OWN || e.way->next_hop.v == HOP_STATIC ||
+	if (e.way->role.v > ROLE_CLUSTER || e.way->next_hop.v == HOP_STATIC ||
 		e.peer.bits != e.own.bits)
 		return 0;
 	for (int turn = 0; turn < 4; turn++, n++) {

@@ -134,6 +134,8 @@ static int expect_table(uint16_t family, const char *link, struct err *err)
 	struct nft nft;
 	const int rc = nft_open(&nft, family, link, err);
 
+	if (rc > 0 && !link && !nft_has_chain(&nft, ANSWER_TABLE_CHAIN))
+		return err_set(err, ERR_NOT_FOUND, "the pod's nftables table %s has an earlier form", nft.table);
 	return rc == 0 ? err_set(err, ERR_NOT_FOUND, "the pod has removed the nftables table %s", nft.table) : MIN(rc, 0);
 }
 

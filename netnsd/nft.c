@@ -218,15 +218,30 @@ void nft_add_counter(struct nft *nft, enum drop_cause cause)
 /* --- chains ------------------------------------------------------------------------------- */
 
 /* Takes the chain. */
-static void put_chain(struct nft *nft, struct nftnl_chain *chain, const char *name)
+static void put_chain_message(struct nft *nft, struct nftnl_chain *chain, const char *name,
+	uint16_t type, uint16_t flags)
 {
-	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWCHAIN, NLM_F_CREATE);
+	struct nlmsghdr *message = message_begin(nft, type, flags);
 
 	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TABLE, nft->table);
 	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_NAME, name);
 	nftnl_chain_nlmsg_build_payload(message, chain);
 	message_end(nft, message);
 	nftnl_chain_free(chain);
+}
+
+static void put_chain(struct nft *nft, struct nftnl_chain *chain, const char *name)
+{
+	put_chain_message(nft, chain, name, NFT_MSG_NEWCHAIN, NLM_F_CREATE);
+}
+
+bool nft_has_chain(struct nft *nft, const char *name)
+{
+	struct nftnl_chain *chain = allocated(nftnl_chain_alloc());
+	union answer answer;
+
+	put_chain_message(nft, chain, name, NFT_MSG_GETCHAIN, 0);
+	return exchange(nft, &answer.head) != -ENOENT;
 }
 
 void nft_add_chain(struct nft *nft, const char *name)

@@ -57,7 +57,9 @@ struct nft_spans {
 /* link is NULL for the table of the whole pod. Reads the counters of the table into ret->drops.
  * Returns 1 if there is such a table. */
 int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
-/* The same; the transaction then begins by deleting that table. */
+/* After nft_open(). Also true if the kernel does not tell. */
+bool nft_has_chain(struct nft *nft, const char *name);
+/* As nft_open(); the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
  * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */

@@ -83,6 +83,10 @@ static void compare_tables(
 		return;
 	expect_kept_table(present, NFPROTO_INET, r->kept->filter, &to->differences);
 	expect_kept_table(present, NFPROTO_NETDEV, r->kept->guard, &to->differences);
+	if (r->kept->answers.v)
+		(void)ruleset_expect_table(present,
+			&(struct object_name){NFPROTO_INET, "netclaim", "netclaim"},
+			&to->differences);
 }
 
 /* Such chains may keep the pod from hearing its router. */

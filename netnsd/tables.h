@@ -24,3 +24,6 @@ int bridged_table_set(const char *link, struct rec_int ifindex, struct err *err)
 /* Family inet, named netclaim, for all devices of the pod: the source of a UDP server's answers. The request is a
  * struct udp_answers. */
 inside_job answer_table_set;
+/* A chain that this table always has. A release that changes the table's rules renames the chain, so that netns.verify finds
+ * the tables of earlier releases, and statd sets them again. */
+#define ANSWER_TABLE_CHAIN "correct-answers"

@@ -271,12 +271,15 @@ static enum truth run_payload(struct machine *m, const struct nlattr *data)
 	return store(m, data, NFTA_PAYLOAD_DREG, p->bytes + at, p->known + at, size);
 }
 
-/* The packet and its connection have no mark. A mark may change the route, so any other one ends the trace. */
+/* The packet and its connection have no mark. A mark may change the route, so any other one ends the trace.
+ * netclaim removes its own marks in the next chain, and the routes of the connection allow for them. */
 static enum truth set_mark(struct machine *m, const struct nlattr *data, int reg)
 {
 	static const uint8_t none[sizeof(uint32_t)];
 	const int at = register_at(data, reg, sizeof(none));
 
+	if (str_equal(m->chain->id.table, "netclaim"))
+		return TRUTH_YES;
 	m->expression = "mark";
 	return at >= 0 && is_known(m, at, sizeof(none)) &&
 			       memcmp(m->value + at, none, sizeof(none)) == 0

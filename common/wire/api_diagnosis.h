@@ -109,7 +109,7 @@ struct device_inspect {
 	struct device_alloc *allocation;
 	const char *if_name;
 	struct rec_int round;
-	struct rec_bool asks_rivals, announces;
+	struct rec_bool asks_rivals, announces, has_new_mac;
 	const char *destination;
 	struct connection *connection;
 	struct device_attach *description;

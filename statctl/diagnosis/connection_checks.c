@@ -167,8 +167,10 @@ static bool blame_host_access(const struct diagnosis *d)
 	return no_access || is_hidden_from_node(d);
 }
 
+/* The answer of a UDP server that listens on all addresses may take the way of an unbound socket instead. */
 static void blame_stray_answers(const struct diagnosis *d, const struct way *out)
 {
+	const struct way *unbound = d->found.ways->unbound;
 	const bool lacks_router = !d->found.router && !is_in_subnet(d) &&
 				  (out->refusal || out->role.v == ROLE_CLUSTER);
 	cleanup_free char *by = out->refusal ? NULL : describe_way(out);
@@ -180,14 +182,15 @@ static void blame_stray_answers(const struct diagnosis *d, const struct way *out
 			"%s is in another subnet, and the network has no router for the answers",
 			PEER(d));
 	else if (out->refusal)
-		drops(report_bad(d->report, "route",
+		report_bad(d->report, "route",
 			unless_explained(d,
 				"remove that route or rule in the pod, or exempt the client from it"),
-			"the pod %s to %s, so it cannot answer", out->refusal, PEER(d)));
+			"the pod %s to %s, so it cannot answer", out->refusal, PEER(d))
+			->drops_connection = !unbound || unbound->refusal;
 	else
 		report_bad(d->report, "route",
 			unless_explained(d,
-				"a program in the pod, such as a VPN client, has added that route. Exclude the client's subnet from it, or give the pod the rule 'from ADDRESS-OF-THIS-INTERFACE' ahead of that program's"),
+				"exclude the client's subnet from that route in the program that has added it, such as a VPN client"),
 			"answers to %s leave %s instead of by %s, where its requests arrive",
 			PEER(d), by, d->row->pod_if_name);
 }

@@ -44,6 +44,15 @@ static void on_namespace_read(
 	diagnosis_free(d);
 }
 
+/* netnsd makes some rules from the link as it is, so a change of the link would look like one of these rules. */
+static bool is_link_unchanged(const struct link_findings *found, const struct alloc_row *row)
+{
+	LIST_FOR_EACH (const struct difference, difference, &found->differences)
+		if (difference->part.v == PART_LINK)
+			return false;
+	return strlist_has_all(&found->addresses, &row->addresses);
+}
+
 /* A table that is behind its description, or is of a pool that was removed, is only looked for. */
 static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 {
@@ -71,12 +80,14 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	else if (present.rules.v)
 		kept.filter = filter.message.name;
 	if (filter_has_guard_table(row) && present.anti_spoofing.v == wanted.anti_spoofing.v &&
-		!problem_find(row, PROBLEM_INCOMPLETE))
+		is_link_unchanged(&d->found, row) && !problem_find(row, PROBLEM_INCOMPLETE))
 		request.guard = &guard;
 	else if (filter_has_guard_table(row) && present.anti_spoofing.v)
 		kept.guard = guard.if_name;
-	if (row->answers && !row->answers->is_due.v)
+	if (row->answers && !row->answers->is_due.v && is_link_unchanged(&d->found, row))
 		request.answers = &answers;
+	else if (row->answers && !row->answers->is_due.v)
+		kept.answers = (struct rec_bool){true, true};
 	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_INSPECT, &request,
 		&netns_fd, 0, on_namespace_read, d);
 	filter_request_fini(&filter);

@@ -31,6 +31,7 @@ struct inspection {
 	bool is_due;        /* the claim's next settle does the round */
 	bool announces;     /* the last step is still to come */
 	bool is_announcing; /* it is next */
+	bool has_new_mac;   /* the next round begins by announcing it */
 	bool is_resumed;    /* the claim's status may show a problem from before a restart */
 	uint64_t pause_ms;  /* before a repetition */
 	struct strmap rivals;
@@ -163,6 +164,12 @@ void inspection_resume(struct statd *s, const char *key)
 {
 	if (!find_inspection(s, key) && !s->stopping)
 		inspect_anew(s, key, FIRST_PAUSE_MS)->is_resumed = true;
+}
+
+void inspection_see_new_mac(struct statd *s, const char *key)
+{
+	if (!s->stopping && manager_inspects(s, table_get(s->tables.allocations, key)))
+		inspect_anew(s, key, 0)->has_new_mac = true;
 }
 
 /* Another host may have taken an address while the cable was out. */
@@ -387,6 +394,7 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 	}
 	if (err)
 		return;
+	k->has_new_mac = false;
 	if (k->round == 1)
 		keep_rivals(k, allocation_row(g, a), found);
 	if (k->round == 0)
@@ -413,6 +421,7 @@ void step_inspect(struct goal *g, struct allocation *a)
 		return;
 	k->asked_at = k->restarts;
 	request.round = (struct rec_int){k->round, true};
+	request.has_new_mac = (struct rec_bool){k->has_new_mac, k->has_new_mac};
 	request.announces = (struct rec_bool){k->is_announcing, true};
 	request.asks_rivals =
 		(struct rec_bool){k->round <= 1 && !why_not_asked(g->s, row), true};

@@ -19,6 +19,8 @@
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
 /* For a link in use: it has another router, or a restart has interrupted its inspection. */
 void inspection_resume(struct statd *s, const char *key);
+/* For a link in use whose MAC address has changed, as with that of its parent. */
+void inspection_see_new_mac(struct statd *s, const char *key);
 /* The devices' faults have changed: updates the rows whose carrier is lost or back. */
 void inspection_see_carriers(struct statd *s);
 step_fn step_inspect;

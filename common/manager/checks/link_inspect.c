@@ -5,6 +5,7 @@
 
 #include "common/manager/checks/link_ask.h"
 #include "common/manager/checks/link_differences.h"
+#include "common/manager/checks/link_probe.h"
 #include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/links/nl_neighbor.h"
@@ -340,6 +341,8 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
 		ret->lacks_arp.v || !r->allocation->config)
 		return 0;
+	if (r->has_new_mac.v && *link.broadcast && link_announce(k->pod, &link, err) < 0)
+		return -1;
 	if (r->announces.v)
 		return announce_again(k->pod, link.ifindex, &addresses, err);
 	if (ask_router(k, &link, ret, err) < 0)

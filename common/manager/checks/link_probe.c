@@ -17,7 +17,7 @@
 
 /* The kernel also deletes all neighbors of the link then, the permanent ones included. Until they are
  * back the link's mark says that it is unfinished, so that the next attach completes it. */
-static int announce(struct nl *pod, const struct link_info *link, struct err *err)
+int link_announce(struct nl *pod, const struct link_info *link, struct err *err)
 {
 	cleanup_neighbor_list struct neighbor_list neighbors = {0};
 	char unfinished[LINK_ALIAS_SIZE + sizeof(LINK_MARK_UNFINISHED)];
@@ -80,5 +80,6 @@ int link_probe(struct nl *pod, const struct device_probe *probe,
 	link_address_texts(&addresses, &ret->addresses);
 	if (ret->waits_for.v != LINK_WAIT_NOTHING || ret->addresses.n == 0 || !*link.broadcast)
 		return 0;
-	return announce(pod, &link, err) < 0 ? err_wrap(err, "announcing its addresses") : 0;
+	return link_announce(pod, &link, err) < 0 ? err_wrap(err, "announcing its addresses")
+						  : 0;
 }

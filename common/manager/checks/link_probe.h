@@ -10,3 +10,7 @@
  * announces these addresses to its neighbors. ERR_CONFLICT: another host has one of them. */
 int link_probe(struct nl *pod, const struct device_probe *probe,
 	struct device_probe_result *ret, struct err *err);
+
+/* Has the kernel announce the link's addresses, and forget the neighbors that it has resolved. Their entries have the header of
+ * a frame, with the link's own MAC address. Programs in the pod see an event of the link. */
+int link_announce(struct nl *pod, const struct link_info *link, struct err *err);

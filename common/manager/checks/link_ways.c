@@ -212,6 +212,23 @@ static struct route_question packet_of(
 	return packet;
 }
 
+/* Whether netnsd/answer_marks.c marks this answer, so that the kernel routes it again. */
+static bool gets_mark(const struct link_inspection *k, const struct link_info *link,
+	const struct ip_prefix *called, const struct route_question *answer)
+{
+	const bool has_client_port = FIRST_CLIENT_PORT <= answer->source_port &&
+				     answer->source_port <= LAST_CLIENT_PORT;
+	struct link_route route;
+	struct err none;
+
+	if (ip_prefix_has(called, &answer->destination) ||
+		!(answer->protocol == IPPROTO_UDP ||
+			(answer->protocol == IPPROTO_TCP && has_client_port)))
+		return false;
+	return nl_route_ask(k->pod, answer, &route, &none) == 0 &&
+	       route.ifindex != link->ifindex;
+}
+
 static int find_inbound(const struct link_inspection *k, const struct link_info *link,
 	const struct ip_prefix *called, struct connection_ways *to, struct err *err)
 {
@@ -222,6 +239,7 @@ static int find_inbound(const struct link_inspection *k, const struct link_info 
 		find_way_out(k, link, &packet, &route, &to->unbound, err) < 0)
 		return -1;
 	packet.source = ip_prefix_host(called);
+	packet.mark = gets_mark(k, link, called, &packet) ? MARK_ANSWER : 0;
 	to->address = address_or_null(called);
 	if (find_way_out(k, link, &packet, &route, &to->out, err) < 0)
 		return -1;

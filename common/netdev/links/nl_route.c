@@ -291,6 +291,8 @@ int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link
 	/* the kernel refuses other protocols: rtm_getroute_parse_ip_proto(), net/ipv4/netlink.c */
 	if (packet->protocol == IPPROTO_TCP || packet->protocol == IPPROTO_UDP)
 		nl_put(msg, RTA_IP_PROTO, &packet->protocol, sizeof(packet->protocol));
+	if (packet->mark)
+		nl_put_u32(msg, RTA_MARK, packet->mark);
 	put_port(msg, RTA_SPORT, packet->source_port);
 	put_port(msg, RTA_DPORT, packet->port);
 	return nl_ask(nl, msg, on_lookup, ret, err);

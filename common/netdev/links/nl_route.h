@@ -60,6 +60,7 @@ struct route_question {
 	int outgoing;                         /* the link that its socket is bound to; 0: none */
 	uint8_t protocol;                     /* IPPROTO_*; 0: any */
 	uint16_t source_port, port;
+	uint32_t mark;
 };
 /* Sets *ret to the route that the packet would take, with its table. If the kernel would not route it, err->sys says why. */
 int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link_route *ret, struct err *err);

@@ -138,7 +138,9 @@ def test_child_follows_the_mac_address_of_its_parent(node, mode):
         assert reaches(use.pod, PEER[0])
         node.world.node.ip(f"link set lan address {OTHER_MAC}")
         node.world.peer.ip("neighbor flush all")
-        wait_for(lambda: reaches(use.pod, PEER[0]), 20, "an answer")
+        wait_for(
+            lambda: reaches(use.pod, PEER[0]), 5, "an answer before the pod's neighbor entry ends"
+        )
         assert OTHER_MAC in node.statctl("explain", "lan-0")
 
 

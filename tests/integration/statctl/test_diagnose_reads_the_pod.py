@@ -119,7 +119,23 @@ def test_route_that_was_added_again_by_hand_is_no_difference(node):
         assert not checks_of(node)
 
 
+def test_table_of_an_earlier_release_is_set_again(node):
+    with web(node) as use:
+        use.pod.run("nft", "rename chain inet netclaim correct-answers correct-source")
+        assert "nftables" in checks_of(node)
+        node.change_spec()
+        use.attach()
+        wait_for(lambda: not checks_of(node), 10, "the new table")
+
+
 # --- routes
+
+
+def test_server_on_a_clients_port_answers_beside_openvpn(node):
+    with web(node) as use, listen(use.pod, "::", 51413):
+        halves = (f"route add {half} dev tun0" for half in ("0.0.0.0/1", "128.0.0.0/1"))
+        configure(use.pod, "link add tun0 up type veth peer name end0", "link set end0 up", *halves)
+        assert not checks_of(node, "from", f"{OUTSIDE[0]}:51413")
 
 
 def test_answers_that_enter_a_tunnel(node):
