@@ -135,6 +135,7 @@ static int create_on_host(struct macvlan *m, const struct manager_device *d,
 		nl_link_move(ends->host, child.ifindex, in_pod->netns_fd, in_pod->name,
 			child.ifindex, err) == 0)
 		return 0;
+	(void)link_name_is_taken(ends->pod, in_pod->name, err);
 	if (macvlan_tidy(m, &later) < 0)
 		LOG(ERROR, FIELDS(F("device", d->name), F("err", later.message)),
 			"its link stays on the host until the next start");
@@ -187,7 +188,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		if (create_on_host(m, d, ends, &child, err) < 0)
 			return -1;
 	} else if (nl_child_add(ends->host, &child, err) < 0) {
-		return explain(s, err);
+		return link_name_is_taken(ends->pod, if_name, err) ? -1 : explain(s, err);
 	}
 	if (nl_link_get_by_index(ends->pod, child.ifindex, ret, err) == 0)
 		return 0;
@@ -391,7 +392,7 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 		delete_in_pod(ends->pod, d, link.ifindex);
 		link_setup_clean(ends->pod, d->alloc->config, a->if_name);
 	}
-	return err_wrap(err, "setting up '%s' on parent %s", a->if_name, s->parent);
+	return err_locate(err, "setting up '%s' on parent %s", a->if_name, s->parent);
 }
 
 int macvlan_detach(void *ctx, struct manager_device *d, const struct device_attach *a,

@@ -69,7 +69,7 @@ statd supports only GET, and answers one request for each connection.
 
 *netclaim_problems*{kind} (gauge)
 	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
-	claim), _failed_, _not-restored_, _not-clean_, _impaired_, _no-carrier_, _router-silent_,
+	claim), _failed_, _name-taken_, _not-restored_, _not-clean_, _impaired_, _no-carrier_, _router-silent_,
 	_address-conflict_, _filter_, _outdated_, _udp-answers_, _not-renewed_, _no-lease_ or _incomplete_.
 
 *netclaim_device_faults*{fault} (gauge)

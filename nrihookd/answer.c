@@ -94,9 +94,9 @@ void answer(struct answers *a, struct pod_op *op, const struct err *err)
 	}
 	sent = *err;
 	if (pod->name && pod->namespace)
-		(void)err_wrap(&sent, "%s of the devices of pod %s/%s", what, pod->namespace, pod->name);
+		(void)err_locate(&sent, "%s of the devices of pod %s/%s", what, pod->namespace, pod->name);
 	else
-		(void)err_wrap(&sent, "%s of the devices of pod %s", what, pod->uid);
+		(void)err_locate(&sent, "%s of the devices of pod %s", what, pod->uid);
 	runtime_reply(a->runtime, op->ticket, &sent);
 }
 

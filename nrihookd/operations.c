@@ -146,9 +146,9 @@ static int await_statd(const struct operations *o, struct pod_op *op)
 	(void)statd_client_missing(o->statd, &op->err);
 	if (op->claims.n) {
 		claims = claims_format(&op->claims);
-		(void)err_wrap(&op->err, "%s: whether the devices are there is not known", claims);
+		(void)err_locate(&op->err, "checking the devices of %s", claims);
 	} else if (is_attach(op->kind) && !is_known) {
-		(void)err_wrap(&op->err, "whether it has any is not known");
+		(void)err_locate(&op->err, "checking whether the pod has devices");
 	}
 	return now_ms() - o->statd->lost_ms > STATD_RESTART_MS ? -1 : 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The error object. A message that is too long loses its end, never its beginning, because the
- * beginning says where the error occurred.
+ * beginning has the cause.
  */
 #include "common/base/err.h"
 
@@ -140,6 +140,80 @@ int(err_wrap)(struct err *err, const char *fmt, ...)
 	va_end(ap);
 	set_path(err, len + strlen(": ") + err->path_at, err->path_len);
 	return -1;
+}
+
+/* The length of the message without the list that err_locate() has added. */
+static size_t length_before_place(const char *message)
+{
+	const size_t len = strlen(message);
+	size_t at = len;
+	int depth = 0;
+
+	while (at > 1) {
+		at--;
+		depth += (message[at] == ']') - (message[at] == '[');
+		if (depth <= 0)
+			return message[at] == '[' && depth == 0 && message[at - 1] == ' ' ? at - 1 : len;
+	}
+	return len;
+}
+
+int(err_advise)(struct err *err, const char *cure)
+{
+	const struct err before = *err;
+	const size_t len = length_before_place(before.message);
+
+	if (len > 0 && !strchr(".?", before.message[len - 1]) &&
+		strlen(before.message) + strlen(cure) + sizeof(". ") <= ERR_MESSAGE_MAX)
+		(void)stpcpy(stpcpy(stpcpy(err->message + len, ". "), cure), before.message + len);
+	return -1;
+}
+
+int(err_locate)(struct err *err, const char *fmt, ...)
+{
+	const size_t len = strlen(err->message);
+	const bool has_place = length_before_place(err->message) < len;
+	const size_t at = has_place ? len - 1 : len;
+	char text[ERR_MESSAGE_MAX];
+	va_list ap;
+	int n;
+
+	va_start(ap, fmt);
+	n = vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	if (n <= 0 || at + (size_t)n + sizeof(" []") > ERR_MESSAGE_MAX)
+		return -1;
+	(void)stpcpy(stpcpy(stpcpy(err->message + at, has_place ? ", " : " ["), text), "]");
+	return -1;
+}
+
+/* Whether the kernel returns this errno for a value of an address, route, rule, neighbor or link. */
+static bool is_refusal_of_value(int sys)
+{
+	switch (sys) {
+	case EINVAL:
+	case ERANGE:
+	case EOVERFLOW:
+	case ENETUNREACH:   /* an IPv4 gateway is on no link */
+	case EHOSTUNREACH:  /* the same for IPv6 */
+	case EADDRNOTAVAIL: /* a multicast address where a unicast address is needed */
+	case EACCES:        /* a sysctl has disabled IPv6 */
+		return true;
+	default: return false;
+	}
+}
+
+int(err_wrap_setting)(struct err *err, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	set_path(err, 0, prepend(err, fmt, ap));
+	va_end(ap);
+	if (!is_refusal_of_value(err->sys))
+		return -1;
+	err->kind = ERR_INVALID;
+	return err_advise(err, CURE_OF_SETTING);
 }
 
 int(err_wrap_field)(struct err *err, const char *fmt, ...)

@@ -6,13 +6,14 @@
  *
  * A function that can fail returns int and takes a caller-owned `struct err *` as its last
  * parameter. 0 is success. Negative is failure, and err is filled. Positive is an ordinary
- * outcome that the function documents. The message reads as a path, outermost context first:
+ * outcome that the function documents. A message has the cause, then the cure, then the place:
  *
- *	preparing claim 1f0c…: device 'ens1f0': is not in the inventory
+ *	parameters.vlan: 7 is not allowed. Change the claim. [request net, device lan-0]
  *
  * The function where an error occurs calls err_set(), or err_errno() after a system call. A
- * function that returns an error to its caller may add context with err_wrap(). A function that
- * returns an error does not log it.
+ * function that returns an error to its caller may add the subject of the cause with err_wrap(),
+ * the cure with err_advise(), and the step or object on which it worked with err_locate(). A
+ * function that returns an error does not log it.
  */
 
 #include <stdarg.h>
@@ -72,6 +73,16 @@ int err_errno(struct err *err, int sys, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4), cold));
 /* Puts "text: " before the present message. */
 int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+/* Adds a sentence with the cure, before the place, if it fits. A message that ends with a period
+ * or a question mark has a cure already, and is not changed. */
+int err_advise(struct err *err, const char *cure);
+/* Adds the text to the list in brackets at the end of the message, which may come from another
+ * process. The text is left out if it does not fit: the cause and the cure matter more. */
+int err_locate(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+/* As err_wrap(), if the text names a user's setting that could not be applied. If the kernel has
+ * refused the value, the error becomes ERR_INVALID and gets the cure. */
+int err_wrap_setting(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+#define CURE_OF_SETTING "Correct this setting in the network, or create the pod again with a corrected claim."
 
 /* For a field that is wrong: ERR_INVALID, and the text has the form "PATH: cause". */
 int err_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
@@ -96,6 +107,9 @@ void err_clear(struct err *err);
 #define err_vset(...)  (err_vset(__VA_ARGS__), -1)
 #define err_errno(...) (err_errno(__VA_ARGS__), -1)
 #define err_wrap(...)  (err_wrap(__VA_ARGS__), -1)
+#define err_advise(...) (err_advise(__VA_ARGS__), -1)
+#define err_locate(...) (err_locate(__VA_ARGS__), -1)
+#define err_wrap_setting(...) (err_wrap_setting(__VA_ARGS__), -1)
 #define err_field(...) (err_field(__VA_ARGS__), -1)
 #define err_wrap_field(...) (err_wrap_field(__VA_ARGS__), -1)
 #define err_kernel_needs(...) (err_kernel_needs(__VA_ARGS__), -1)

@@ -10,6 +10,7 @@
 const char *const problem_names[] = {
 	[PROBLEM_LOST] = "lost",
 	[PROBLEM_FAILED] = "failed",
+	[PROBLEM_NAME_TAKEN] = "name-taken",
 	[PROBLEM_NOT_RESTORED] = "not-restored",
 	[PROBLEM_NOT_CLEAN] = "not-clean",
 	[PROBLEM_IMPAIRED] = "impaired",

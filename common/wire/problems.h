@@ -14,6 +14,7 @@
 enum problem_kind {
 	PROBLEM_LOST,   /* the kernel has taken the device, or its settings, from the claim */
 	PROBLEM_FAILED, /* the last attach, detach or free */
+	PROBLEM_NAME_TAKEN, /* that failure is a NAME_COLLISION, so the pod must be created again */
 	PROBLEM_NOT_RESTORED, /* its manager does not know it after a restart */
 	PROBLEM_NOT_CLEAN,    /* it could not be freed, so it has a taint */
 	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
@@ -29,6 +30,9 @@ enum problem_kind {
 	PROBLEM_MAX
 };
 extern const char *const problem_names[];
+
+/* A manager's error has these words if another interface of the pod has the name that a device needs. */
+#define NAME_COLLISION "interface name collision"
 
 struct problem {
 	struct REC_ENUM_OF(enum problem_kind) kind;

@@ -74,7 +74,7 @@ static void show_node(const struct facts *f)
 
 static void show_allocation(const struct alloc_row *a, const struct facts *f)
 {
-	const char *waits = problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : steps[alloc_state(a)].waits;
+	const char *waits = problem_find(a, PROBLEM_NAME_TAKEN) ? "you to create the pod again" : problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : steps[alloc_state(a)].waits;
 	const char *note = a->problems.n > 0 ? problem_text(a, PROBLEM_INCOMPLETE) : a->note;
 	cleanup_free char *problems = alloc_problems(a);
 	const struct history_entry *e = find_history(f, a->claim_uid);
@@ -382,7 +382,7 @@ static int explain(const struct request *request, const struct facts *f, struct 
 		return err_set(err, ERR_NOT_FOUND, "this host has no device, and knows no recent command %.64s: see 'statctl devices'",
 			request->operands[0]);
 	return err_set(err, ERR_NOT_FOUND,
-		"this node knows no device, and no recent claim or pod, named %.64s. The kubelet asks for a claim when its pod is scheduled here: see 'kubectl describe pod'",
+		"this node knows no device, and no recent claim or pod, named %.64s. The kubelet asks for a claim when its pod is scheduled here: see 'kubectl describe pod'. If the pod asks for no network, add one under resources.limits.",
 		request->operands[0]);
 }
 

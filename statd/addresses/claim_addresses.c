@@ -10,6 +10,8 @@
 #include "statd/addresses/claim_routes.h"
 #include "statd/addresses/pool_subnets.h"
 
+#define CURE_OF_FULL_POOL "Give the network more addresses, or end a pod that has one."
+
 static const char *why_no_more(const struct address_use *use)
 {
 	if (use->has_hidden_fields)
@@ -261,8 +263,9 @@ static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
 		shortage = why_no_more(r->use);
 	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace))
 		who = xasprintf(" (pod %s has %s)", holder->pod_name, address);
-	return err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
+	(void)err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
 		who ? who : "", *shortage ? ": " : "", shortage);
+	return *shortage ? -1 : err_advise(err, CURE_OF_FULL_POOL);
 }
 
 static const struct address_range *range_of_ordinal(const struct pool_request *r, bool v6)
@@ -424,10 +427,11 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 		needed = xasprintf(", the node needs %" PRIu64 " as its own addresses or next hops, such as %s",
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
 	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
-	return err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
+	(void)err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
 		"address pool %s has no free %s address: pods have %" PRIu64 " of them%s%s%s", pool->name,
 		rec_ip_is_v6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
 		answers ? answers : "");
+	return err_advise(err, CURE_OF_FULL_POOL);
 }
 
 int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,

@@ -372,9 +372,32 @@ void config_use_default_gateways(struct device_config *config)
 	}
 }
 
+/* Whether the link has addresses of the gateway's family, and no way to the gateway. */
+static bool is_out_of_reach(const struct device_config *config, const char *text)
+{
+	const struct ip_prefix gateway = ip_prefix_from(text);
+	bool has_family = false;
+
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (!route->gateway &&
+			(route_is_default(route) ||
+				subnet_has(&route->destination->prefix, &gateway)))
+			return false;
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		has_family |= rec_ip_is_v6(option->address) == is_ipv6(text);
+	return has_family && !is_neighbor(config, &gateway);
+}
+
 int config_check_routers(
 	const struct device_config *config, const char *source, struct err *err)
 {
+	const struct strlist *gateways = &learnt_of(config)->default_gateways;
+
+	for (size_t i = 0; i < gateways->n; i++)
+		if (is_out_of_reach(config, gateways->v[i]))
+			return err_set(
+				err, ERR_INVALID, DEFAULT_ROUTE_IS_OUTSIDE, gateways->v[i]);
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (route->via_router.v && !route->gateway)
 			return err_set(err, ERR_INVALID,

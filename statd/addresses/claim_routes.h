@@ -30,6 +30,9 @@ void routes_describe_mtu(const struct address_result *offer, struct device_confi
 
 /* Replaces the default routes by those of the pod's annotation, as soon as the device has an address. */
 void config_use_default_gateways(struct device_config *config);
-/* Refuses a route with viaRouter that has got no gateway. source: of the device's addresses, for the message. */
+#define DEFAULT_ROUTE_IS_OUTSIDE                                                               \
+	"default-route: \"%s\" is in no subnet of the interface. Correct the gateway in the annotation, and create the pod again."
+/* Refuses a gateway of the annotation that the link cannot reach, and a route with viaRouter that has got no gateway.
+ * source: of the device's addresses, for the message. */
 int config_check_routers(
 	const struct device_config *config, const char *source, struct err *err);

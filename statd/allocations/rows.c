@@ -172,7 +172,14 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 void row_set_problem(struct alloc_row *row, const char *problem)
 {
 	(void)problem_set(row, PROBLEM_FAILED, problem);
+	(void)problem_set(row, PROBLEM_NAME_TAKEN,
+		problem && strstr(problem, NAME_COLLISION) ? problem : NULL);
 	(void)problem_set(row, PROBLEM_NOT_RESTORED, NULL);
+}
+
+char *row_note(const struct alloc_row *row, const char *text)
+{
+	return xasprintf("%s [device %s]", text, row->device_name);
 }
 
 void row_set_not_clean(struct alloc_row *row, const struct err *err)

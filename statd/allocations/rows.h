@@ -53,6 +53,8 @@ bool row_put(struct statd *s, struct alloc_row *row);
 /* Sets the state and the columns that follow from it. */
 void row_enter_state(struct alloc_row *row, enum allocation_state state);
 void row_set_problem(struct alloc_row *row, const char *problem); /* NULL: none */
+/* The text for an Event or the log, followed by the row's device. The caller frees it. */
+char *row_note(const struct alloc_row *row, const char *text);
 /* The device could not be detached or freed. Ignores what passes by itself. */
 void row_set_not_clean(struct alloc_row *row, const struct err *err);
 /* The files of the claim's containers lack something of this row. */

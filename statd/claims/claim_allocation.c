@@ -21,8 +21,8 @@ int plan_item_error(const struct plan_item *item, struct err *err)
 	if (item->is_example)
 		return -1;
 	if (item->entry)
-		return err_wrap(err, "entry %.64s/%.64s of the pod's annotation, device %s", item->entry->namespace, item->entry->name, item->result->device);
-	return err_wrap(err, "request %s, device %s", item->result->request,
+		return err_locate(err, "entry %.64s/%.64s of the pod's annotation, device %s", item->entry->namespace, item->entry->name, item->result->device);
+	return err_locate(err, "request %s, device %s", item->result->request,
 		item->result->device);
 }
 
@@ -59,7 +59,7 @@ static int decode_result(struct plan *plan, const struct plan_rules *rules, cons
 	struct plan_item *item = &plan->items[plan->n_items];
 
 	if (rec_decode(&rec_claim_result, node, REC_STRICT, root, NULL, r, err) < 0)
-		return err_wrap(err, "request %.64s, device %.64s", text_at(node, "request"),
+		return err_locate(err, "request %.64s, device %.64s", text_at(node, "request"),
 			text_at(node, "device"));
 	item->result = r;
 	plan->n_items++;
@@ -207,7 +207,7 @@ bool config_applies(const struct claim_config *c, const char *request)
  * error. */
 static int at_config(const struct plan *plan, const struct own_config *own, struct err *err)
 {
-	(void)err_wrap(err, "status.allocation.devices.config[%zu]%s", own->index,
+	(void)err_locate(err, "status.allocation.devices.config[%zu]%s", own->index,
 		str_equal(own->config.source, "FromClass") ? " (of the DeviceClass)" : "");
 	for (size_t i = 0; i < plan->n_items; i++)
 		if (config_applies(&own->config, plan->items[i].result->request))

@@ -144,7 +144,7 @@ int plan_settle_bonds(struct plan *plan, const struct tables *tables, struct err
 			continue;
 		find_members(plan, tables, i, &members);
 		if (members.n > 0 && settle_bond(&members, err) < 0)
-			return err_wrap(err, "request %s, device %s", item->result->request,
+			return err_locate(err, "request %s, device %s", item->result->request,
 				item->result->device);
 	}
 	return 0;

@@ -143,8 +143,7 @@ static int check_name(const struct goal *g, const struct alloc_row *row, struct 
 			!row_can_renumber(other) &&
 			str_equal(plan_if_name(other->config, other->prepared), name))
 			return err_set(err, ERR_INVALID,
-				NAMES_ARE_INVALID
-				": two devices of the pod need the name \"%s\"",
+				"two devices of the pod need the name \"%s\". Give one of them another podIfName, and create the pod again.",
 				name);
 	}
 	return 0;
@@ -230,7 +229,7 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 	if (config_is_member(row->config) &&
 		!peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_BONDS))
 		return err_set(err, ERR_UNAVAILABLE,
-			"device %s: its manager knows no bonds: update it to the version of statd",
+			"the manager of device %s knows no bonds: update it to the version of statd",
 			row->device_name);
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
@@ -264,8 +263,8 @@ static int check_is_open(struct goal *g, const struct attach_pod *pod, struct er
 		if (!pod->is_sealed || (a->was_there && a->before == STATE_ATTACHED))
 			continue;
 		(void)err_set(err, ERR_INVALID,
-			"device %s: the pod's runtime class (gVisor or Kata) takes interfaces only while its sandbox starts, and this runtime asks netclaim afterwards; run the pod with another runtime class",
-			allocation_row(g, a)->device_name);
+			"the pod's runtime class (gVisor or Kata) takes interfaces only while its sandbox starts, and this runtime asks netclaim afterwards; run the pod with another runtime class");
+		(void)err_locate(err, "device %s", allocation_row(g, a)->device_name);
 		if (allocation_set_problem(g, a, err))
 			allocation_changes_status(a, STATUS_DELAY_MS);
 		return -1;

@@ -532,7 +532,9 @@ static void refuse(struct prepare *p, const struct err *why)
 	struct statd *s = p->goal.s;
 	struct err err = *why;
 
-	(void)err_wrap(&err, "preparing claim %s/%s", p->ref.namespace, p->ref.name);
+	if (err.kind == ERR_INVALID && err_is_at(&err, "parameters"))
+		(void)err_advise(&err, CURE_OF_SETTING);
+	(void)err_locate(&err, "claim %s/%s", p->ref.namespace, p->ref.name);
 	LOG(WARN,
 		FIELDS(F("claim", p->ref.uid), F("pod", p->try.plan.pod_uid),
 			F("err", err.message)),

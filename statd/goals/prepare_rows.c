@@ -73,20 +73,20 @@ static int check_manager(const struct goal *g, const struct plan_item *item, str
 		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
 			ABILITY_ANSWERS))
 		return err_set(err, ERR_UNAVAILABLE,
-			"device %s: its manager does not know sourceRoutingOnly: update it to the version of statd",
+			"the manager of device %s does not know sourceRoutingOnly: update it to the version of statd",
 			item->result->device);
 	if (!item->reuse && config_queue(&item->config)->netkit.v &&
 		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
 			ABILITY_NETKIT))
 		return err_set(err, ERR_UNAVAILABLE,
-			"device %s: its manager does not know rxQueue.netkit: update it to the version of statd",
+			"the manager of device %s does not know rxQueue.netkit: update it to the version of statd",
 			item->result->device);
 	if (item->reuse || (!config_driver(&item->config) && !item->config.rdma.v) ||
 		peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
 			ABILITY_DRIVERS))
 		return 0;
 	return err_set(err, ERR_UNAVAILABLE,
-		"device %s: its manager knows neither driver nor rdma: update it to the version of statd",
+		"the manager of device %s knows neither driver nor rdma: update it to the version of statd",
 		item->result->device);
 }
 

@@ -2,6 +2,7 @@
 #include "statd/plan/claim_annotation.h"
 
 #include "common/record/check.h"
+#include "statd/addresses/claim_routes.h"
 #include "statd/addresses/pool_subnets.h"
 
 #define WHERE "the pod's annotation " MULTUS_NETWORKS
@@ -203,8 +204,7 @@ static int read_settings(const struct selection *entry, const struct address_poo
 		return -1;
 	for (size_t i = 0; i < entry->gateways.n; i++) {
 		if (!is_on_link(ret, source, entry->gateways.v[i]))
-			return err_set(err, ERR_INVALID,
-				"default-route: \"%s\" is in no subnet of the interface",
+			return err_set(err, ERR_INVALID, DEFAULT_ROUTE_IS_OUTSIDE,
 				entry->gateways.v[i]);
 		strlist_add(&config_learnt(ret)->default_gateways, entry->gateways.v[i]);
 	}

@@ -21,7 +21,7 @@ static int check_pool(const struct pool *pool, struct device_config *config,
 	if (!wanted || (pool && (!*pool->name || strcmp(pool->name, wanted) == 0)))
 		return 0;
 	return err_field(err,
-		"parameters.pool: is %s, and %s is in %s%s: if the configuration has changed, delete the pod to get another device",
+		"parameters.pool: is %s, and %s is in %s%s. If the configuration has changed, delete the pod to get another device.",
 		wanted, subject, pool ? "pool " : "no pool", pool ? pool->name : "");
 }
 

@@ -243,17 +243,11 @@ static int check_netkit(const struct pool *pool, const struct limit *limit,
 		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
 }
 
-int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
+static int check_limit(const struct pool *pool, const struct limit *limit,
+	const struct limits_use *use, struct err *err)
 {
-	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
 	struct device_config whole = *use->config;
 
-	if (!pool || pool->limits.n == 0)
-		return 0;
-	if (!limit)
-		return err_set(err, ERR_INVALID,
-			"parameters: the limits of pool %s have no entry for namespace %s, so its claims get no device of the pool",
-			pool->name, use->namespace);
 	if (check_own(pool, limit, use, err) < 0 ||
 		check_default_pool(pool, limit, use, err) < 0 ||
 		check_hardware_address(pool, limit, use, err) < 0 ||
@@ -265,6 +259,21 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 		if (check_value(limit, &at, err) < 0)
 			return name_limit(pool, limit, use->namespace,
 				value_limits[at.row->limit].list, err);
+	return 0;
+}
+
+int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
+{
+	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
+
+	if (!pool || pool->limits.n == 0)
+		return 0;
+	if (!limit)
+		return err_set(err, ERR_INVALID,
+			"The network %s is not allowed in the namespace %s. Add the namespace to the network's limits.",
+			pool->name, use->namespace);
+	if (check_limit(pool, limit, use, err) < 0)
+		return err_advise(err, "Change the claim, or the network's limits.");
 	return 0;
 }
 

@@ -13,9 +13,9 @@ static char *describe(const struct statd *s, const struct alloc_row *row)
 
 	if (limits_check_row(&s->config.spec.pools, row, &why) == 0)
 		return NULL;
-	return xasprintf("claim %s/%s keeps device %s, but would be refused now: %s",
-		row->claim_namespace, row->claim_name ? row->claim_name : row->claim_uid,
-		row->device_name, why.message);
+	return xasprintf("%s [claim %s/%s keeps device %s, but would be refused now]",
+		why.message, row->claim_namespace,
+		row->claim_name ? row->claim_name : row->claim_uid, row->device_name);
 }
 
 void outside_limits_describe(const struct statd *s, struct strlist *to)

@@ -2,8 +2,10 @@
 #include "statd/state_machine/goal.h"
 
 #include <assert.h>
+#include <string.h>
 
 #include "common/base/log.h"
+#include "statd/addresses/link_sysctls.h"
 #include "statd/allocations/addresses.h"
 
 static void on_retry(struct retry *retry)
@@ -164,14 +166,35 @@ void allocation_changes_status(struct allocation *a, unsigned delay_ms)
 
 /* --- failures and calls ------------------------------------------------------------------- */
 
+/* Whether the message begins with the path of a parameter. */
+static bool names_parameter(const struct err *err)
+{
+	cleanup_free char *path = xmemdup0(err->message, strcspn(err->message, ":[ "));
+	const struct parameter *outer;
+
+	return parameter_find(path, &outer) != NULL;
+}
+
+void allocation_advise(const struct goal *g, const struct allocation *a, struct err *err)
+{
+	const bool is_of_sysctl = g->now.step == STEP_SYSCTL &&
+				  link_sysctls_has_refused(allocation_row(g, a)->config, err);
+
+	if (is_of_sysctl && err->kind == ERR_INTERNAL)
+		err->kind = ERR_INVALID;
+	if (is_of_sysctl || (err->kind == ERR_INVALID && names_parameter(err)))
+		(void)err_advise(err, CURE_OF_SETTING);
+}
+
 void attach_failed(
 	struct goal *g, struct allocation *a, const struct err *err, const char *what)
 {
 	struct err wrapped = *err;
 
+	allocation_advise(g, a, &wrapped);
 	if (what)
-		(void)err_wrap(&wrapped, "%s", what);
-	(void)err_wrap(&wrapped, "device %s", allocation_row(g, a)->device_name);
+		(void)err_locate(&wrapped, "%s", what);
+	(void)err_locate(&wrapped, "device %s", allocation_row(g, a)->device_name);
 	a->has_failed = true;
 	goal_fail(g, &wrapped);
 }

@@ -20,7 +20,7 @@ static void renumber(struct goal *g, const struct allocation *first)
 
 	if (!name) {
 		(void)err_set(&err, ERR_CONFLICT,
-			NAMES_ARE_INVALID ": the pod has \"%s\", and no higher number is free",
+			"the pod has \"%s\", and no higher number is free. Set another podIfName, and create the pod again.",
 			old);
 		goal_fail(g, &err);
 		return;
@@ -52,9 +52,7 @@ static void on_checked(struct goal *g, struct allocation *first UNUSED, const st
 		return;
 	}
 	wrapped = *err;
-	(void)err_wrap(&wrapped, g->is_unsure || err->kind == ERR_UNAVAILABLE
-					 ? "checking the names of the pod's interfaces"
-					 : NAMES_ARE_INVALID);
+	(void)err_locate(&wrapped, "checking the names of the pod's interfaces");
 	goal_fail(g, &wrapped);
 }
 

@@ -74,8 +74,8 @@ static void on_prepared(struct goal *g, struct allocation *a, const struct err *
 	else if (take_device(g, a, result, &wrapped) >= 0)
 		return;
 	a->is_repeating = false;
-	(void)err_wrap(
-		&wrapped, "failed to prepare device %s", allocation_row(g, a)->device_name);
+	allocation_advise(g, a, &wrapped);
+	(void)err_locate(&wrapped, "preparing device %s", allocation_row(g, a)->device_name);
 	goal_fail(g, &wrapped);
 }
 
@@ -99,8 +99,8 @@ static void on_recovered(struct goal *g, struct allocation *a, const struct err 
 		wrapped = *err;
 	else if (take_device(g, a, result, &wrapped) >= 0)
 		return;
-	(void)err_wrap(&wrapped, "device %s: failed to re-create it on demand",
-		allocation_row(g, a)->device_name);
+	(void)err_locate(
+		&wrapped, "creating device %s again", allocation_row(g, a)->device_name);
 	a->has_failed = true;
 	if (a->aim == AIM_KEEP) /* its steps do not end with a failure */
 		a->aim = AIM_NONE;

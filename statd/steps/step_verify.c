@@ -84,7 +84,7 @@ static void set_impaired(struct goal *g, struct allocation *a, const char *why)
 
 	allocation_take(g, a, &row);
 	if (why && !problem_find(&row, PROBLEM_IMPAIRED)) {
-		cleanup_free char *note = xasprintf("device %s: %s", row.device_name, why);
+		cleanup_free char *note = row_note(&row, why);
 
 		tell(g, &row, EVENT_DEVICE_IMPAIRED, note);
 	}

@@ -11,7 +11,7 @@ bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row)
 
 void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text)
 {
-	cleanup_free char *note = xasprintf("device %s: %s", row->device_name, text);
+	cleanup_free char *note = row_note(row, text);
 
 	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
@@ -30,7 +30,7 @@ bool finding_set(struct statd *s, struct alloc_row *row, enum problem_kind kind,
 		finding_report_end(s, row, note);
 		return true;
 	}
-	note = xasprintf("device %s: %s", row->device_name, problem_text(row, kind));
+	note = row_note(row, problem_text(row, kind));
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid, reason, note);
 	return true;

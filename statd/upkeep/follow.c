@@ -111,8 +111,7 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 	const char *subject = kind == PROBLEM_FILTER ? "its filter is" : "its settings are";
 	cleanup_free char *text =
 		err ? xasprintf("%s not up to date: %s", subject, err->message) : NULL;
-	cleanup_free char *note =
-		err ? xasprintf("device %s: %s", row->device_name, text) : NULL;
+	cleanup_free char *note = err ? row_note(row, text) : NULL;
 
 	if (!problem_set(row, kind, text))
 		return;

@@ -55,7 +55,7 @@ static void set_no_lease(struct allocation *a, struct alloc_row *row, const char
 
 static void report_loss(struct goal *g, const struct alloc_row *row, const char *problem)
 {
-	cleanup_free char *note = xasprintf("device %s: %s", row->device_name, problem);
+	cleanup_free char *note = row_note(row, problem);
 
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,

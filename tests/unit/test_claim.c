@@ -136,8 +136,20 @@ static int plan_of(
 #define SPEC_NET                                                                               \
 	SPEC("{'name': 'net', 'firstAvailable': [{'name': 'fast'}, {'name': 'slow'}]}, {'name': " \
 	     "'rx', 'exactly': {}}")
-#define CONFIG_AT "status.allocation.devices.config[0]: "
-#define AT_NET	  "request net, device dummy0: "
+#define CONFIG_AT "status.allocation.devices.config[0]\n"
+#define AT_NET	  "request net, device dummy0]\n"
+
+/* Whether the message contains each line of parts. */
+static bool has_parts(const char *message, const char *parts)
+{
+	cleanup_free char *copy = xstrdup(parts);
+	char *rest = NULL;
+
+	for (const char *part = strtok_r(copy, "\n", &rest); part; part = strtok_r(NULL, "\n", &rest))
+		if (!strstr(message, part))
+			return false;
+	return true;
+}
 
 static const struct refusal {
 	struct parts of;
@@ -183,17 +195,17 @@ static const struct refusal {
 	{{.results = RESULT("net", "Dummy0", "")},
 		"status.allocation.devices.results[0].device: name is no DNS label: \"Dummy0\""},
 	{{.results = NET ", " RESULT("b", "dummy0", "")},
-		"request b, device dummy0: unexpected input: device dummy0 is allocated twice"},
+		"request b, device dummy0]\nunexpected input: device dummy0 is allocated twice"},
 	{{.results = RESULT("net", "dummy9", ""), .kind = ERR_NOT_FOUND},
-		"request net, device dummy9: device not found: dummy9"},
+		"request net, device dummy9]\ndevice not found: dummy9"},
 	{{.results = RESULT("net", "held0", ""), .kind = ERR_BUSY},
-		"request net, device held0: device held0 is still held by claim other-claim"},
+		"request net, device held0]\ndevice held0 is still held by claim other-claim"},
 	{{.results = RESULT("net", "rxq0", "")}, "device rxq0 has no share ID"},
 	{{.results = RESULT("net", "dummy0", ", 'shareID': 's1'")},
 		"device dummy0 does not allow multiple allocations"},
 	/* a whole and its parts */
 	{{.results = RESULT("net", "pf0v0", ""), .kind = ERR_BUSY},
-		"request net, device pf0v0: device pf0v0 cannot be used beside pf0, which other-claim has"},
+		"request net, device pf0v0]\ndevice pf0v0 cannot be used beside pf0, which other-claim has"},
 	{{.results = RESULT("net", "pf1", ""), .kind = ERR_BUSY},
 		"device pf1 cannot be used beside pf1v0, which other-claim has"},
 	{{.results = RESULT("net", "pf1", ""), .reserved = POD("other-pod"), .kind = ERR_CONFLICT},
@@ -204,7 +216,7 @@ static const struct refusal {
 		"interfaces, and device pf2 is a physical function"},
 	/* capacities */
 	{{.results = SHARE("s1", "'other': '1'")},
-		"request net, device rxq0: consumedCapacity.other: device rxq0 has no such capacity"},
+		"request net, device rxq0]\nconsumedCapacity.other: device rxq0 has no such capacity"},
 	{{.results = SHARE("s1", "'free': 'much'")}, "consumedCapacity.free: "},
 	{{.results = SHARE("s1", "'free': '2501m'"), .kind = ERR_BUSY},
 		"consumedCapacity.free: device rxq0 has less than 2501m left"},
@@ -239,13 +251,13 @@ static const struct refusal {
 		AT_NET CONFIG_AT "parameters.podIfNam: is not a field of device configuration; these "
 				 "are: podIfName, bond, interface, routes"},
 	{{.results = RESULT("net", "vf0", ""), .configs = CONFIG("'net'", "'vlann': 42")},
-		"request net, device vf0: " CONFIG_AT "parameters.vlann: is not a field of device "
+		"request net, device vf0]\n" CONFIG_AT "parameters.vlann: is not a field of device "
 		"configuration; these are: podIfName, bond"},
 	{{.configs = CONFIG("", "'podIfName': 'a', 'podifname': 'b'")},
 		"parameters.podIfName: is there twice: podifname is the same name"},
 	{{.configs = "{'source': 'FromClass', 'opaque': {'driver': '" DRIVER
 		     "', 'parameters': {'mtu': 9000}}}, " CONFIG("", "")},
-		AT_NET "status.allocation.devices.config[0] (of the DeviceClass): parameters.mtu: "
+		AT_NET "status.allocation.devices.config[0] (of the DeviceClass)\nparameters.mtu: "
 		       "is not a field"},
 	{{.spec = SPEC_NET, .results = RESULT("net/fast", "dummy0", ""),
 		 .configs = CONFIG("'net/slow'", "'mtu': 9000")},
@@ -257,7 +269,7 @@ static const struct refusal {
 	{{.configs = CONFIG("", "'vlan': 42")},
 		AT_NET "parameters.vlan: is for VFs of Ethernet and for macvlan, ipvlan and VLAN interfaces, and device dummy0 is a virtual"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'vlan': 0")},
-		"request net, device rxq0: parameters.vlan: is for VFs of Ethernet"},
+		"request net, device rxq0]\nparameters.vlan: is for VFs of Ethernet"},
 	{{.configs = CONFIG("", "'interfaceSysctlIPv4': {'net.ipv4.conf.net1.arp_filter': '1'}")},
 		AT_NET "parameters.interfaceSysctlIPv4: \"net.ipv4.conf.net1.arp_filter\" is more than "
 		       "a sysctl of the interface: only the part behind the interface: arp_filter"},
@@ -276,38 +288,38 @@ static const struct refusal {
 		       "status.allocation.devices, both of the DeviceClass"},
 	{{.results = RESULT("net", "vf0", ""), .configs = CLASS("'vf': {'minTxRate': 100}") ", "
 			CONFIG("", "'vf': {'maxTxRate': 50}")},
-		"request net, device vf0: parameters.vf: minTxRate: 100 is more than maxTxRate, 50"},
+		"request net, device vf0]\nparameters.vf: minTxRate: 100 is more than maxTxRate, 50"},
 	/* parameters for another kind of device */
 	{{.configs = CONFIG("", "'vf': {'trust': true}")},
 		AT_NET "parameters.vf: is for VFs, and device dummy0 is a virtual interface of the host"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'interface': {'mtu': 1400}")},
-		"request net, device rxq0: parameters.interface: is for devices with an interface "
+		"request net, device rxq0]\nparameters.interface: is for devices with an interface "
 		"of their own"},
 	{{.results = RESULT("net", "rxq0", ", 'shareID': 's1'"), .configs = CONFIG("", "'ethtool': {'fec': ['off']}")},
 		"parameters.ethtool: is for devices with an interface of their own, and device rxq0 is a receive queue"},
 	{{.results = RESULT("net", "vfio0", ""), .configs = CONFIG("", "'routes': [{'destination': 'default'}]")},
-		"request net, device vfio0: parameters.routes: is for devices with an interface of their own, and device vfio0 is a VF with a driver for user space"},
+		"request net, device vfio0]\nparameters.routes: is for devices with an interface of their own, and device vfio0 is a VF with a driver for user space"},
 	/* of two devices in one pod */
 	{{.results = NET ", " RESULT("b", "dummy1", ""), .configs = CONFIG("", "'interface': {'addresses': ['10.0.0.2/24']}")},
-		"request b, device dummy1: parameters.interface.addresses[0]: device dummy0 has 10.0.0.2/24 in "
+		"request b, device dummy1]\nparameters.interface.addresses[0]: device dummy0 has 10.0.0.2/24 in "
 		"the same pod, too"},
 	{{.configs = CONFIG("", "'interface': {'addresses': ['10.0.0.1/24', 'fd00::0:7/48']}")},
 		AT_NET "parameters.interface.addresses[1]: device named0 has fd00::0:7/48 in the same pod"},
 	{{.results = NET ", " RESULT("b", "dummy1", ""),
 		 .configs = CONFIG("'net'", "'interface': {'vrf': {'name': 'blue', 'table': 10}}") ", "
 			    CONFIG("'b'", "'interface': {'vrf': {'name': 'blue'}}")},
-		"request b, device dummy1: parameters.interface.vrf.table: device dummy0 is in the same VRF blue "
+		"request b, device dummy1]\nparameters.interface.vrf.table: device dummy0 is in the same VRF blue "
 		"with another table"},
 	/* names in the pod */
 	{{.results = NET ", " RESULT("b", "dummy1", ""), .configs = CONFIG("", "'podIfName': 'n'")},
-		"request b, device dummy1: parameters.podIfName: two devices of the claim have the "
+		"request b, device dummy1]\nparameters.podIfName: two devices of the claim have the "
 		"name \"n\" in the pod, dummy0 and dummy1"},
 	{{.results = NET ", " RESULT("b", "dummy1", ""),
 		 .configs = CONFIG("'b'", "'podIfName': 'dummy0'")},
-		"request b, device dummy1: parameters.podIfName: two devices of the claim"},
+		"request b, device dummy1]\nparameters.podIfName: two devices of the claim"},
 	{{.results = NET ", " RESULT("b", "dummy1", ""),
 		 .configs = CONFIG("'net'", "'podIfName': 'dummy1'")},
-		"request b, device dummy1: parameters.podIfName: two devices of the claim"},
+		"request b, device dummy1]\nparameters.podIfName: two devices of the claim"},
 	{{.results = NET ", " RESULT("b", "twin0", "")}, "have the name \"dummy0\" in the pod"},
 	{{.configs = CONFIG("", "'podIfName': 'dummy2'"), .kind = ERR_CONFLICT},
 		AT_NET "parameters.podIfName: \"dummy2\" is already the name of device named0 in the "
@@ -325,7 +337,7 @@ START_TEST(test_refused)
 
 	read_claim(&r->of, &claim);
 	ck_assert_msg(plan_of(&claim, false, &plan, &err) < 0, "%s", r->message);
-	ck_assert_msg(strstr(err.message, r->message), "is: %s\nshould have: %s", err.message,
+	ck_assert_msg(has_parts(err.message, r->message), "is: %s\nshould have: %s", err.message,
 		r->message);
 	ck_assert_int_eq(err.kind, r->of.kind == ERR_NONE ? ERR_INVALID : r->of.kind);
 	ck_assert_ptr_null(plan.items);
@@ -520,9 +532,9 @@ START_TEST(test_unknown_parameter_as_a_warning)
 	ck_assert_msg(plan_of(&claim, true, &plan, &err) == 0, "%s", err.message);
 	assert_rec(&rec_device_config, &plan.items[0].config, "{'podIfName': 'net1'}");
 	ck_assert_uint_eq(plan.warnings.n, 2);
-	ck_assert_msg(strstr(plan.warnings.v[0], AT_NET CONFIG_AT "parameters.vlann: is not a field"),
+	ck_assert_msg(has_parts(plan.warnings.v[0], AT_NET CONFIG_AT "parameters.vlann: is not a field"),
 		"%s", plan.warnings.v[0]);
-	ck_assert_msg(strstr(plan.warnings.v[1], "config[1]: parameters.mtu: "), "%s",
+	ck_assert_msg(has_parts(plan.warnings.v[1], "config[1]\nparameters.mtu: "), "%s",
 		plan.warnings.v[1]);
 	plan_fini(&plan);
 	rec_fini(&rec_claim, &claim);
@@ -630,7 +642,7 @@ START_TEST(test_parameters_too_big_for_the_status)
 	parts.configs = configs;
 	read_claim(&parts, &claim);
 	ck_assert_int_lt(plan_of(&claim, false, &plan, &err), 0);
-	ck_assert_msg(strstr(err.message, AT_NET "device dummy0: its state and parameters take 12"),
+	ck_assert_msg(has_parts(err.message, AT_NET "device dummy0: its state and parameters take 12"),
 		"%s", err.message);
 	plan_fini(&plan);
 	rec_fini(&rec_claim, &claim);
@@ -758,7 +770,7 @@ START_TEST(test_name_of_a_reused_device)
 		ALLOC_ROW("dummy0", "uid-1", "pod-1", ", 'Config': {'podIfName': 'old'}"));
 	read_claim(&parts, &claim);
 	ck_assert_int_lt(plan_of(&claim, false, &plan, &err), 0);
-	ck_assert_msg(strstr(err.message, "request a, device dummy1: parameters.podIfName: two devices"),
+	ck_assert_msg(has_parts(err.message, "request a, device dummy1]\nparameters.podIfName: two devices"),
 		"%s", err.message);
 	plan_fini(&plan);
 	rec_fini(&rec_claim, &claim);

@@ -17,6 +17,7 @@
 #define IN(pool)    "{'interface': {'addressPool': '" pool "'}}"
 #define FIRST       "range=10.0.0.10/24"
 #define SECOND      "range=10.0.0.11/24"
+#define GIVE_MORE   ". Give the network more addresses, or end a pod that has one."
 #define NO_FREE     "busy: address pool lan has no free IPv4 address"
 #define ASKED                                                                                  \
 	"the node has asked for more; if this lasts, check that netclaim-operator runs, and run 'kubectl netclaim networks'"
@@ -49,17 +50,17 @@ static const struct taking {
 		.held = FIRST},
 	{.name = "full",
 		LAN(TWO),
-		"busy: address pool lan has no free IPv4 address",
+		"busy: address pool lan has no free IPv4 address" GIVE_MORE,
 		.held = FIRST " " SECOND,
 		.waits_in = "10.0.0.0/24"},
 	{.name = "its holder",
 		LAN(ONE),
-		"busy: address pool lan has no free IPv4 address (pod old has 10.0.0.10)",
+		"busy: address pool lan has no free IPv4 address (pod old has 10.0.0.10)" GIVE_MORE,
 		.held = FIRST,
 		.waits_in = "10.0.0.0/24"},
 	{.name = "IPv6 is full",
 		LAN("'ranges': [" PART("10", "11") "}, " SIX "]"),
-		"busy: address pool lan has no free IPv6 address (pod old has fd00::5)",
+		"busy: address pool lan has no free IPv6 address (pod old has fd00::5)" GIVE_MORE,
 		.held = "range=fd00::5/64",
 		.waits_in = "fd00::/64"},
 	{.name = "beside its static one",
@@ -127,7 +128,7 @@ static const struct taking {
 		.has_operator = true},
 	{.name = "a full range of its own",
 		LAN(TWO ", 'nodeLocal': true"),
-		NO_FREE,
+		NO_FREE GIVE_MORE,
 		.held = FIRST " " SECOND,
 		.has_operator = true},
 	{.name = "a node that cannot ask",
@@ -141,7 +142,7 @@ static const struct taking {
 	{.name = "the second device", LAN(TWO), SECOND, .given = "10.0.0.10/24"},
 	{.name = "the only one for two devices",
 		LAN(ONE),
-		NO_FREE,
+		NO_FREE GIVE_MORE,
 		.given = "10.0.0.10/24",
 		.waits_in = "10.0.0.0/24"},
 	{.name = "one ordinal for two devices",
@@ -161,13 +162,13 @@ static const struct taking {
 		.replaces_other = true},
 	{.name = "a holder in another namespace",
 		LAN(ONE),
-		NO_FREE,
+		NO_FREE GIVE_MORE,
 		.held = FIRST,
 		.waits_in = "10.0.0.0/24",
 		.namespace = "other"},
 	{.name = "a holder of several",
 		LAN(ONE),
-		NO_FREE " (pod old has 10.0.0.10)",
+		NO_FREE " (pod old has 10.0.0.10)" GIVE_MORE,
 		.held = "static=10.9.0.9/24 static=10.8.0.9/24 " FIRST,
 		.waits_in = "10.0.0.0/24"},
 	{.name = "its last one", LAN(TWO), SECOND, .freed = "10.0.0.11/24", .freed_by = "new"},
@@ -404,13 +405,13 @@ static const struct taking swaps[] = {
 	{.name = "the next", LAN(TWO), SECOND, .own = FIRST},
 	{.name = "pods have the others",
 		LAN(TWO),
-		"busy: address pool lan has no free IPv4 address: pods have 1 of them, 02:00:00:00:00:01 answers for 10.0.0.10",
+		"busy: address pool lan has no free IPv4 address: pods have 1 of them, 02:00:00:00:00:01 answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.held = SECOND},
 	{.name = "the node has the other",
 		LAN(TWO),
 		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
-		" answers for 10.0.0.10",
+		" answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.of_node = "10.0.0.11"},
 	{.name = "not a gateway",
@@ -426,7 +427,7 @@ static const struct taking swaps[] = {
 	{.name = "the other is a gateway",
 		LAN(TWO ", 'routes': [{'destination': 'default', 'gateway': '10.0.0.11'}]"),
 		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, " HOST_MAC
-		" answers for 10.0.0.10",
+		" answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.skipped = "10.0.0.10-10.0.0.11"},
 	{.name = "the next range has no router",
@@ -437,12 +438,12 @@ static const struct taking swaps[] = {
 	{.name = "hosts have both",
 		LAN(TWO),
 		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, " HOST_MAC
-		" answers for 10.0.0.11, " HOST_MAC " answers for 10.0.0.10",
+		" answers for 10.0.0.11, " HOST_MAC " answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.answered = "10.0.0.11"},
 	{.name = "there is no other",
 		LAN(ONE),
-		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, 02:00:00:00:00:01 answers for 10.0.0.10",
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, 02:00:00:00:00:01 answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST},
 };
 

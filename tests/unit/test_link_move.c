@@ -1222,7 +1222,7 @@ START_TEST(names_in_the_pod_collide)
 	ck_assert_int_eq(t.err.kind, ERR_CONFLICT);
 	ck_assert_str_eq(t.err.message,
 		"interface name collision: \"eth0\" already exists in pod namespace (possibly "
-		"from CNI)");
+		"from CNI). Set another podIfName, and create the pod again.");
 	FAIL(check_name("alt0", UID));
 	ck_assert_int_eq(t.err.kind, ERR_CONFLICT);
 	give_ok(NET1, NET1, false);

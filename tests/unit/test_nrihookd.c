@@ -254,7 +254,7 @@ START_TEST(error_names_the_pod)
 {
 	event(NRI_RUN);
 	statd_answers(ERR_CONFLICT);
-	ck_assert_str_eq(t.answer.message, "attach of the devices of pod default/web: statd's reason");
+	ck_assert_str_eq(t.answer.message, "statd's reason [attach of the devices of pod default/web]");
 }
 END_TEST
 

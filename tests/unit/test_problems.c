@@ -69,6 +69,27 @@ START_TEST(test_gravest_comes_first)
 }
 END_TEST
 
+START_TEST(test_message_has_cause_then_cure_then_place)
+{
+	char cause[ERR_MESSAGE_MAX - 8] = "";
+	struct err err;
+
+	(void)err_set(&err, ERR_INVALID, "bad rules[0]");
+	(void)err_locate(&err, "config[%d]", 1);
+	(void)err_advise(&err, "Correct it.");
+	(void)err_advise(&err, "A second cure.");
+	(void)err_locate(&err, "claim c");
+	ck_assert_str_eq(err.message, "bad rules[0]. Correct it. [config[1], claim c]");
+	memset(cause, 'x', sizeof(cause) - 1);
+	(void)err_set(&err, ERR_INVALID, "%s", cause);
+	(void)err_advise(&err, "Too long.");
+	(void)err_locate(&err, "too long");
+	ck_assert_str_eq(err.message, cause);
+	(void)err_locate(&err, "fits!");
+	ck_assert_uint_eq(strlen(err.message), ERR_MESSAGE_MAX - 1);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("problems");
@@ -77,6 +98,7 @@ int main(void)
 	tcase_add_loop_test(tcase, test_lease_and_note_keep_each_other, 0, 2);
 	tcase_add_test(tcase, test_long_note_leaves_room_for_the_lease);
 	tcase_add_test(tcase, test_gravest_comes_first);
+	tcase_add_test(tcase, test_message_has_cause_then_cure_then_place);
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);
 }

@@ -501,7 +501,7 @@ static int give_from_host(const struct giving *g, const struct link_info *link, 
 		rc = move_in(g, link, err);
 		if (rc < 0)
 			undo_from_host(g, &before);
-		if (rc < 0 && err->sys == EEXIST)
+		if (rc < 0 && err->sys == EEXIST && !link_name_is_taken(g->ends->pod, g->a->if_name, err))
 			name_taken_altname(g->ends->pod, link, err);
 	}
 	rec_fini(&rec_link_origin, &before);

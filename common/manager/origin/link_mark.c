@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/origin/link_mark.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/wire/problems.h"
 
 void link_mark_format(const struct device_alloc *a, char out[static LINK_MARK_SIZE])
 {
@@ -96,15 +98,26 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 				continue;
 			}
 			return err_set(err, ERR_CONFLICT,
-				"interface name collision: \"%s\" already exists in pod "
-				"namespace (possibly from CNI)%s",
-				name, strstr(name, "net") ? "; if Multus and netclaim both serve the pod's annotation, set multusAnnotation.besideMultus in the chart" : "");
+				NAME_COLLISION ": \"%s\" already exists in pod namespace (possibly from CNI). %s", name,
+				strstr(name, "net") ? "Create the pod again. If the new pod fails too, set another podIfName, or multusAnnotation.besideMultus in the chart if Multus and netclaim both serve its annotation."
+						    : "Set another podIfName, and create the pod again.");
 		}
 		if (err->kind != ERR_NOT_FOUND)
 			return -1;
 	}
 	err_clear(err);
 	return 0;
+}
+
+bool link_name_is_taken(struct nl *pod, const char *name, struct err *err)
+{
+	cleanup_link_info struct link_info other = {0};
+	struct err none;
+
+	if (err->sys != EEXIST || nl_link_get(pod, name, &other, &none) < 0)
+		return false;
+	(void)err_set(err, ERR_CONFLICT, NAME_COLLISION ": the pod has given the name \"%s\" to another interface. Create the pod again.", name);
+	return true;
 }
 
 static bool is_leftover(const void *claim_uids, const struct link_info *link)

@@ -45,6 +45,9 @@ int link_check_owner(
  * name, unless it carries the mark of one of the list's claims. A numbered name is added to taken
  * instead, unless that is NULL. */
 int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err);
+/* After a link could not be created in the pod or moved there. If the cause is that another link has the name,
+ * replaces err and returns true. Names are checked before an attach, so this happens in a repair. */
+bool link_name_is_taken(struct nl *pod, const char *name, struct err *err);
 
 /* Finds links with the mark of a claim that is not in claim_uids. *ret is zeroed. */
 int link_find_leftovers(struct nl *nl, const struct strlist *claim_uids, struct link_list *ret,

@@ -214,6 +214,6 @@ def test_a_manager_that_ignores_the_bond_is_noticed(node):
     node.wait_peer("dmgr-sriov", "missing")
     node.manager = nc.MockManager(node, "sr-iov", node.manager.devices, can=())
     node.hook.call("claim.prepare", claim_of(node, FUNCTIONS, bond()).ref)
-    with pytest.raises(mprpc.Error, match="device a0: its manager knows no bonds"):
+    with pytest.raises(mprpc.Error, match="the manager of device a0 knows no bonds"):
         attach(node)
     assert node.manager.asked("device.attach") == []

@@ -312,7 +312,7 @@ def test_link_that_cannot_be_brought_up_is_taken_back(at, netns):
         return attach(peer, params, fds)
     at.dummy.peer.methods["device.attach"] = answer
     netns.ip("link", "add", "net2", "type", "veth", "peer", "name", "other")
-    with pytest.raises(mprpc.Error, match="device dummy1: the port is dead"):
+    with pytest.raises(mprpc.Error, match=r"the port is dead \[device dummy1\]"):
         at.attach(netns)
     assert [d["ifName"] for d in at.dummy.asked("device.detach")] == ["net2", "net1"], "the last first"
     assert at.attached() == [] and at.namespaces_held() == []
@@ -407,7 +407,7 @@ def test_collision_moves_nothing(at, netns):
                                                           "exists in pod namespace (possibly from CNI)")
     with pytest.raises(mprpc.Error) as error:
         at.attach(netns)
-    assert error.value.code == "conflict" and "pod interface allocations is invalid" in error.value.message
+    assert error.value.code == "conflict" and error.value.message.startswith("interface name collision")
     assert at.dummy.asked("device.attach") == [] and at.attached() == [] and at.namespaces_held() == []
 
 
@@ -454,7 +454,7 @@ def test_recovery_fails(at, netns):
     at.prepare("c1", [result("dummy0")])
     at.dummy.failures["device.attach", "dummy0"] = mprpc.Error("not_found", "no such link")
     at.dummy.failures["device.recover", "dummy0"] = mprpc.Error("internal", "no memory in the kernel")
-    with pytest.raises(mprpc.Error, match="failed to re-create.*no memory in the kernel"):
+    with pytest.raises(mprpc.Error, match="no memory in the kernel .creating device dummy0 again"):
         at.attach(netns)
 
 
@@ -489,7 +489,7 @@ def test_life_of_a_function_without_a_link(at, netns):
 
 def test_a_function_without_a_link_that_cannot_be_set_up(at, netns):
     at.sriov.failures["device.setup", "vf1"] = mprpc.Error("invalid", "ens1f0 refuses VLAN 42")
-    with pytest.raises(mprpc.Error, match="failed to prepare device vf1: ens1f0 refuses VLAN 42"):
+    with pytest.raises(mprpc.Error, match="ens1f0 refuses VLAN 42 .preparing device vf1"):
         at.prepare("c1", [result("dummy0"), result("vf1", "b")])
     assert [p["device"]["name"] for p in at.dummy.asked("device.free")] == ["dummy0"]
     assert at.netclaim.rows() == [] and at.attach(netns) == 0

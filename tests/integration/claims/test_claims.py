@@ -548,7 +548,7 @@ def test_unknown_parameters_as_a_warning(procs, rundir):
     c = at.claim("c1", [result("dummy0")], config=[opaque({"PodIFname": "net1", "future": {"x": 1}})])
     at.prepared(c)
     assert at.rows()[0]["Config"] == {"podIfName": "net1"}
-    at.statd.wait_log("a parameter of the claim is ignored.*request net, device dummy0.*parameters.future")
+    at.statd.wait_log("a parameter of the claim is ignored.*parameters.future.*request net, device dummy0")
     at.close()
 
 

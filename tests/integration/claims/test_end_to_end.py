@@ -233,7 +233,7 @@ def test_a_name_that_the_network_has_taken(node, kubelet):
     world.prepare()
     with pytest.raises(Exception, match='interface name collision.*"eth0" already exists') as error:
         world.run()
-    assert "pod interface allocations is invalid" in str(error.value)
+    assert "Set another podIfName" in str(error.value)
     assert "dummy0" in node.host_links(), "the device stays"
     world.unprepare()
     procs_module.wait_for(lambda: "dummy0" not in node.host_links(), what="the deletion of the link, after the answer")

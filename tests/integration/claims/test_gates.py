@@ -128,7 +128,7 @@ class Kubelet:
         with pytest.raises(cri.RpcError) as failure:
             self.sync()
         assert time.monotonic() - begun < 2 * ANSWER + 3 * STRETCH  # two hooks, and the runtime's own work
-        assert f"attach of the devices of pod default/{self.name}: " in failure.value.details()
+        assert f"attach of the devices of pod default/{self.name}]" in failure.value.details()
         return failure.value.details()
 
     def comes_up(self):
@@ -245,7 +245,7 @@ def test_reason(node):
     claimed = Kubelet(node, "claimed", node.claim())
     node.manager.failures["device.attach", "dummy0"] = mprpc.Error("conflict", "someone else has it")
     for _ in range(2):
-        assert "device dummy0: someone else has it" in claimed.refused()
+        assert "someone else has it [device dummy0" in claimed.refused()
     node.manager.failures.clear()
     claimed.comes_up()
 

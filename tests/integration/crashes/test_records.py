@@ -644,7 +644,7 @@ def test_device_that_cannot_be_observed(observed):
     """Nothing was touched, so nothing is undone."""
     at = observed
     at.dummy.failures["device.observe", "dummy0"] = mprpc.Error("busy", "nobody knows")
-    assert "failed to prepare device dummy0: nobody knows" in at.refused(at.claim)
+    assert "nobody knows [preparing device dummy0" in at.refused(at.claim)
     assert at.dummy.asked("device.setup") == at.frees() == at.netclaim.rows() == [] and at.netclaim.records() == {}
     at.dummy.failures.clear()
     at.front.call("claim.prepare", at.claim.ref)

@@ -225,7 +225,8 @@ def test_taken_names_are_a_collision(statd, manager, pod):
         statd.call("device.check", {"names": ["net1", "net2"]}, [sock.fileno()])
         for name in ("eth0", "alt0"):
             assert statd.refused("conflict", "device.check", {"names": ["net1", name]}, [sock.fileno()]) == (
-                f'interface name collision: "{name}" already exists in pod namespace (possibly from CNI)')
+                f'interface name collision: "{name}" already exists in pod namespace (possibly from CNI). '
+            "Set another podIfName, and create the pod again.")
 
 
 def test_only_its_own_devices_are_set_up(statd, manager, host):

@@ -507,7 +507,7 @@ def test_filter_that_cannot_be_set_refuses_the_pod(node):
     use = node.use(0, at(5))
     use.prepare()
     without_nftables(node)
-    assert "setting its filter: the node's kernel has no nftables" in refusal(use.attach)
+    assert refusal(use.attach).startswith("invalid: the node's kernel has no nftables")
     assert set(use.pod.links()) == POD_LINKS
     use.unprepare()
 

@@ -84,7 +84,7 @@ def test_which_pool_a_claim_is_of():
         }
 
     config, in_a = configuration(limits=[{"namespaces": ["a"], "vlans": [7]}]), ("-n", "a")
-    assert "no entry for namespace default" in check(config, claim("fast", vlan=7)).stderr
+    assert "not allowed in the namespace default" in check(config, claim("fast", vlan=7)).stderr
     assert check(config, claim("fast"), options=in_a).returncode == 0
     assert check(config, claim(f"fast.{nc.DRIVER}", vlan=8), options=in_a).returncode == 1
     assert (

@@ -339,7 +339,7 @@ def test_what_is_no_namespace(node, make, message):
     code, text = plugin.event(RUN, pod("b", path))
     assert code == FAILED_PRECONDITION
     assert message in text
-    assert text.startswith("attach of the devices of pod default/pod-b: ")
+    assert text.endswith("attach of the devices of pod default/pod-b]")
     # nor is a container of a sandbox that is seen for the first time
     assert plugin.event(CREATE, pod("a2", path)) == (0, "")
     node.statd.wanted.add("uid-b2")
@@ -362,7 +362,7 @@ def test_attach_refused(node, style, code, told):
     plugin = node.registered(style)
     node.statd.attach = Refusing(code, "interface 'net1' is taken")
     assert plugin.event(RUN, pod("a", path)) == (
-        told, "attach of the devices of pod default/pod-a: interface 'net1' is taken")
+        told, "interface 'net1' is taken [attach of the devices of pod default/pod-a]")
     # as runtimes do then
     assert plugin.event(STOP, pod("a", path)) == (0, "")
     assert plugin.event(REMOVE, pod("a")) == (0, "")
@@ -387,14 +387,14 @@ def test_detach_refused(node):
     node.statd.detach = Refusing("internal", "the link is stuck")
     assert plugin.event(RUN, pod("a", path)) == (0, "")
     assert plugin.event(STOP, pod("a", path)) == (
-        INTERNAL, "detach of the devices of pod default/pod-a: the link is stuck")
+        INTERNAL, "the link is stuck [detach of the devices of pod default/pod-a]")
     assert plugin.event(REMOVE, pod("a")) == (0, "")
     node.process.wait_log("detach failed: tried again when the claim is unprepared")  # logged after the answer
     assert len([line for line in node.process.log.splitlines() if "detach failed" in line]) == 2
 
 
 ELSEWHERE = "it is in another network namespace and returns when that ends"
-NOT_TAKEN_BACK = UNAVAILABLE, f"detach of the devices of pod default/pod-a: {ELSEWHERE}"
+NOT_TAKEN_BACK = UNAVAILABLE, f"{ELSEWHERE} [detach of the devices of pod default/pod-a]"
 
 
 def test_detach_by_a_statd_that_does_not_know_the_namespace(node):
@@ -469,7 +469,7 @@ def test_statd_does_not_answer(node, style):
     assert BUDGET / 2 < time.monotonic() - begun < BUDGET
     code, text = plugin.event(CREATE, pod("a", path))
     assert code == UNAVAILABLE
-    assert text.startswith("attach of the devices of pod default/pod-a: ") and "it goes on" in text
+    assert text.endswith("attach of the devices of pod default/pod-a]") and "it goes on" in text
     held.go.set()
     assert plugin.event(CREATE, pod("a", path)) == (0, "")
     assert plugin.event(STOP, pod("a", path)) == (0, "")
@@ -611,7 +611,7 @@ def test_container_of_sandbox_that_lacks_its_devices(node, style):
     for _ in range(2):
         assert plugin.event(CREATE, pod("a", path)) == (
             FAILED_PRECONDITION,
-            "attach of the devices of pod default/pod-a: device dummy0: interface 'net1' is taken")
+            "device dummy0: interface 'net1' is taken [attach of the devices of pod default/pod-a]")
     node.statd.attach = lambda params: {"devices": 1}
     for _ in range(2):
         assert plugin.event(CREATE, pod("a", path)) == (0, "")
@@ -672,8 +672,8 @@ def test_container_while_statd_is_away(node):
     for ident in ("new", "unheard-of"):
         code, text = plugin.event(CREATE, pod(ident, path))
         assert code == UNAVAILABLE
-        assert text == (f"attach of the devices of pod default/pod-{ident}: whether it has any is not known: "
-                        "statd is not running")
+        assert text == ("statd is not running [checking whether the pod has devices, "
+                        f"attach of the devices of pod default/pod-{ident}]")
     assert plugin.event(CREATE, pod("old", path)) == (0, "")
     node.serve()
     node.statd.wait_syncs(2)
@@ -765,7 +765,7 @@ def test_container_after_a_late_attach_that_failed(node):
     plugin = node.registered(pods=[pod("a", path)])
     node.process.wait_log("late attach failed")
     assert plugin.event(CREATE, pod("a", path)) == (
-        FAILED_PRECONDITION, "attach of the devices of pod default/pod-a: taken")
+        FAILED_PRECONDITION, "taken [attach of the devices of pod default/pod-a]")
     node.statd.attach = lambda params: {"devices": 1}
     assert plugin.event(CREATE, pod("a", path)) == (0, "")
 
@@ -899,7 +899,7 @@ def test_container_of_sandbox_that_stops(node):
     assert [plugin.wait_event(stream) for stream in streams[:2]] == [(0, "")] * 2
     code, text = plugin.wait_event(streams[2])
     assert (code, text) == (FAILED_PRECONDITION,
-                            "attach of the devices of pod default/pod-a: the sandbox has stopped")
+                            "the sandbox has stopped [attach of the devices of pod default/pod-a]")
     node.statd.wait_calls(("attach", "a"), ("detach", "a"))
 
 
@@ -950,7 +950,7 @@ def refused(plugin, told):
     for event, about in (RUN, told), (CREATE, other), (STOP, told):
         code, text = plugin.event(event, about, BRIEF)
         assert code == UNAVAILABLE
-        assert text.endswith("statd is not running")
+        assert text.startswith("statd is not running [")
 
 
 @pytest.mark.parametrize("style", STYLES)
@@ -1184,7 +1184,7 @@ def test_container_that_was_given_a_claim_of_another_pod(node, style):
     node.statd.attach = Refusing("conflict", IN_USE)
     for _ in range(2):
         assert plugin.event(CREATE, pod("a", path), mounts=files("default_c1")) == (
-            FAILED_PRECONDITION, f"attach of the devices of pod default/pod-a: {IN_USE}")
+            FAILED_PRECONDITION, f"{IN_USE} [attach of the devices of pod default/pod-a]")
     # its others were given nothing
     assert plugin.event(CREATE, pod("a", path)) == (0, "")
     node.statd.attach = lambda params: {"devices": 1}
@@ -1212,8 +1212,8 @@ def test_container_of_a_claim_that_is_known(node):
         assert plugin.event(CREATE, pod("a", path), mounts=mounts) == (0, "")
     code, text = plugin.event(CREATE, pod("a", path), BRIEF, both + files("default_c3"))
     assert code == UNAVAILABLE
-    assert text == ("attach of the devices of pod default/pod-a: claims default/c1, default/c2, default/c3: whether "
-                    "the devices are there is not known: statd is not running")
+    assert text == ("statd is not running [checking the devices of claims default/c1, default/c2, "
+                    "default/c3, attach of the devices of pod default/pod-a]")
 
 
 def test_container_with_a_claim_while_statd_is_away(node):
@@ -1228,8 +1228,8 @@ def test_container_with_a_claim_while_statd_is_away(node):
     for claim, name in ("default_c1", "default/c1"), (uid, uid):
         code, text = plugin.event(CREATE, pod("a", path), BRIEF, files(claim))
         assert code == UNAVAILABLE
-        assert text == (f"attach of the devices of pod default/pod-a: claim {name}: whether the devices are there is "
-                        "not known: statd is not running")
+        assert text == (f"statd is not running [checking the devices of claim {name}, "
+                        "attach of the devices of pod default/pod-a]")
     at_once(plugin, (CREATE, pod("a", path)))
     by_multus = files("default_c1")[0].replace("metadata.json", "devices.json")
     assert plugin.event(CREATE, pod("a", path), BRIEF, [by_multus]) == (0, ""), "nothing is to be attached"
@@ -1704,8 +1704,8 @@ def test_statd_stays_away(node, event):
     node.process.wait_log("lost statd")
     code, text = plugin.event(event, pod("a", path))
     assert code == UNAVAILABLE
-    assert text.startswith(f"{'attach' if event == RUN else 'detach'} of the devices of pod default/pod-a: ")
-    assert text.endswith("statd is not running")
+    assert text.endswith(f"{'attach' if event == RUN else 'detach'} of the devices of pod default/pod-a]")
+    assert text.startswith("statd is not running [")
     assert plugin.event(RUN, pod("h")) == (0, "")
 
 

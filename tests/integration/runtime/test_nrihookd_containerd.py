@@ -144,7 +144,7 @@ def test_container_that_was_given_a_claim(hooked):
     device = hooked.cdi_device("default_c1")
     pod = hooked.lab.pod("p1")
     hooked.statd.attach = Refusing("conflict", "claim default/c1 is in use by pod default/other")
-    with pytest.raises(cri.RpcError, match="attach of the devices of pod default/p1: claim default/c1 is in use by pod"):
+    with pytest.raises(cri.RpcError, match="claim default/c1 is in use by pod.*devices of pod default/p1"):
         pod.start_container("c1", [device])
     pod.start_container("c2")
     hooked.statd.attach = lambda params: {"devices": 1}
@@ -155,6 +155,6 @@ def test_container_that_was_given_a_claim(hooked):
     pod.start_container("c3", [device])
     second = hooked.lab.pod("p2")
     second.start_container("c1")
-    with pytest.raises(cri.RpcError, match="claim default/c1: whether the devices are there is not known"):
+    with pytest.raises(cri.RpcError, match="checking the devices of claim default/c1"):
         second.start_container("c2", [device])
     hooked.statd.front.start()

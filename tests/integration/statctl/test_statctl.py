@@ -870,8 +870,8 @@ def test_explain_failure(setting):
         shown = explained(setting.statctl, name)
         assert shown[0] == "claim default/c1" and ["step", "not prepared"] in shown
         error, = [line for line in shown if line[:1] == ["last"]]
-        assert error[1].startswith("error   AGO: preparing claim default/c1: ")
-        assert error[1].endswith("the driver says no")
+        assert error[1].startswith("error   AGO: the driver says no [")
+        assert error[1].endswith("[preparing device dummy0, claim default/c1]")
     setting.dummy.failures.clear()
     claim = setting.prepare("c1", [nc.result("dummy0")], uid="uid-1")
     setting.front.call("claim.unprepare", claim.ref)
