@@ -150,7 +150,7 @@ static int set_number(const struct link_setup *s, const struct link_info *link, 
 		return 0;
 	if (link->far_lower && own->set && number > own->v)
 		(void)err_set(err, err->kind, "%" PRId64 " is more than the %" PRId64 " of its parent", number, own->v);
-	return err_wrap(err, "%s", numbers[i].path);
+	return err_wrap_setting(err, "%s", numbers[i].path);
 }
 
 /* Also one that it has already: it may change with another one. */
@@ -201,7 +201,7 @@ static int set_interface(const struct link_setup *s, const struct link_info *lin
 
 	if (options->mac && strcasecmp(options->mac, link->mac) != 0 &&
 		nl_link_set_mac(s->pod, link->ifindex, options->mac, err) < 0)
-		return err_wrap(err, "interface.hardwareAddr");
+		return err_wrap_setting(err, "interface.hardwareAddr");
 	if (set_numbers(s, link, err) < 0 || set_flags(s, link, true, err) < 0)
 		return -1;
 	try_learnt_mtu(s, link);
@@ -283,7 +283,7 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 
 		address_of(&options->addresses.v[i], &a);
 		if (!config_withholds(s->config, options->addresses.v[i].address) && add_address(s, ifindex, &a, err) < 0)
-			return err_wrap(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
+			return err_wrap_setting(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
 	}
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
 }
@@ -369,7 +369,7 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 	for (size_t i = 0; i < s->config->neighbors.n; i++) {
 		neighbor_of(&s->config->neighbors.v[i], &neighbor);
 		if (nl_neighbor_set(s->pod, ifindex, &neighbor, err) < 0)
-			return err_wrap(err, "neighbors[%zu] %s", i, ip_address_text(&neighbor.address).s);
+			return err_wrap_setting(err, "neighbors[%zu] %s", i, ip_address_text(&neighbor.address).s);
 	}
 	return 0;
 }

@@ -223,12 +223,12 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 			add_route(r, &route, are_learnt, err) == 0)
 			continue;
 		if (are_learnt)
-			return err_wrap(err,
-				"the route to %s via %s, of its address pool or server",
+			return err_wrap_setting(err, "the route to %s via %s",
 				ip_prefix_text(&route.destination).s,
 				c->routes.v[i].gateway ? c->routes.v[i].gateway->text
 						       : "the link");
-		return err_wrap(err, "routes[%zu] %s", i, c->routes.v[i].destination->text);
+		return err_wrap_setting(
+			err, "routes[%zu] %s", i, c->routes.v[i].destination->text);
 	}
 	return 0;
 }

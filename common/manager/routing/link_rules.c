@@ -137,7 +137,7 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
 
 		rule_of(&config->rules.v[i], if_name, &want);
 		if (link_rule_add(pod, &want, err) < 0)
-			return err_wrap(err, "rules[%zu]", i);
+			return err_wrap_setting(err, "rules[%zu]", i);
 	}
 	return 0;
 }
