@@ -150,6 +150,34 @@ def test_mistakes_in_pods(cluster):
     assert "no such network; the cluster has: lan" in plugin(cluster, "explain misspelt -n default")
 
 
+@pytest.mark.second_tier("kubectl netclaim")
+def test_first_questions(cluster, upgrade):
+    small = {"name": "small", "subnet": "10.7.0.0/24", "range": "10.7.0.1-10.7.0.1"}
+    upgrade(small)
+    lan_pods.create(cluster, "v1", "Pod", "plain", {"containers": [asking_for("lan", amount=0)]})
+    guess = lan_pods.container(resources={"limits": {"netclaim.io/lan": 1}})
+    lan_pods.create(cluster, "v1", "Pod", "guess", {"containers": [guess]})
+    create_pod(cluster, "first", "small")
+    lan_pods.wait_running(cluster, "first")
+    create_pod(cluster, "second", "small")
+    for command in "explain", "diagnose":
+        wait_plugin(cluster, f"{command} default/plain", "asks for no network; the cluster has: ")
+        wait_plugin(cluster, f"{command} guess", f"Write {DRIVER}/lan,")
+        wait_plugin(cluster, f"{command} second", "that pod must end first")
+
+
+@pytest.mark.second_tier("kubectl netclaim")
+def test_two_pods_with_one_mac_address(cluster):
+    for name, node in zip("ab", NODES, strict=True):
+        lan_pods.create_claim(cluster, name, {"interface": {"hardwareAddr": "02:00:00:00:00:07"}})
+        lan_pods.create_pod(cluster, name, node, claim=name)
+    for name, other in "ab", "ba":
+        lan_pods.wait_running(cluster, name)
+        for command in "pods", f"explain {name}", f"diagnose {name}":
+            wait_plugin(cluster, command, f"the pod default/{other} has the same MAC address")
+    assert json.loads(plugin(cluster, "pods -o json"))
+
+
 def test_pod_with_node_name(cluster):
     def answer(**containers):
         spec = {"nodeName": NODES[0], "containers": [lan_pods.container(resources={})]} | containers

@@ -8,6 +8,8 @@ import pytest
 
 import shells
 
+DRIVER = "networkdriver.cilium.io"
+
 # NODES: node -> the exit status of statctl in its pod. Like kubectl with a terminal, it consumes its input.
 KUBECTL = r"""#!/usr/bin/python3
 import json, os, re, sys
@@ -20,18 +22,21 @@ if "exec" in words:
     if "ERROR" in os.environ:
         sys.exit(os.environ["ERROR"])
     pod = words[words.index("-n") + 2]
-    print(pod)
+    print(os.environ.get("ANSWER", pod))
     if status := nodes[pod.removeprefix("pod-")]:
         print(f"command terminated with exit code {status}", file=sys.stderr)
     sys.exit(status)
+if "pod" in words:
+    node = os.environ.get("NODE", "b")
+    print(f"ns/web {node}" if "jsonpath" in words[-1] else f"{node} .", end="")
+    sys.exit()
+if "FORBIDDEN" in os.environ and "go-template" in " ".join(words):
+    sys.exit("forbidden")
 if "RECORDS" in os.environ and "go-template" in " ".join(words):
     print(os.environ["RECORDS"] if "pods" in words else "")
     sys.exit()
 if "node" in words:
     print(os.environ.get("READY", "True"), end="")
-    sys.exit()
-if "pod" in words:
-    print("b", end="")
     sys.exit()
 selected = [word.rpartition("=")[2] for word in words if word.startswith("--field-selector=spec.nodeName=")]
 for node in nodes:
@@ -54,6 +59,7 @@ def plugin(request, tmp_path):
         done = subprocess.run([*command, *words], input="", capture_output=True, text=True, check=False,
                               env={**of_system, "NODES": json.dumps(nodes), **environment})
         run.calls = [json.loads(line) for line in log.read_text().splitlines()]
+        run.stdout = done.stdout
         return done.returncode, done.stdout.split(), done.stderr
     run.command, run.environment = command, of_system
     return run
@@ -73,13 +79,14 @@ def test_one_node(plugin, words):
 def test_context(plugin, option):
     for command in (["status"], ["explain", "default/on-b"]):
         plugin({"a": 0, "b": 0}, *option, *command)
-        assert [call[0] for call in plugin.calls] == ["--context=my lab"] * 3
+        assert {call[0] for call in plugin.calls} == {"--context=my lab"}
 
 
-def test_diagnose_does_not_wait_for_a_dead_node(plugin):
-    assert plugin({"b": 0}, "diagnose", "default/on-b")[:2] == (0, ["pod-b"])
-    status, asked, said = plugin({"b": 0}, "diagnose", "default/on-b", READY="Unknown")
-    assert (status, asked) == (1, []) and "node b does not report" in said
+@pytest.mark.parametrize("command", ["diagnose", "explain"])
+def test_no_wait_for_a_dead_node(plugin, command):
+    assert plugin({"b": 0}, command, "default/on-b", FORBIDDEN="1") == (0, ["pod-b"], "")
+    status, asked, said = plugin({"b": 0}, command, "default/on-b", READY="Unknown")
+    assert (status, asked) == (1, []) and "node b does not report" in said and "release b" in said
 
 
 def test_node_that_does_not_answer_is_named(plugin, tmp_path):
@@ -140,3 +147,108 @@ def test_address_is_found_in_any_spelling(plugin, typed):
                f"status\tnetworkdriver.cilium.io\ta\td\t\tlan\tnet1\t{usual}/64", "pod\tns\tweb\tuid\ta", "uses\tc\tc"]
     status, words, said = plugin({"a": 1}, "explain", typed, RECORDS="\n".join(records))
     assert (status, said) == (0, "") and f"{usual}/64" in words
+
+
+def records(*lines):
+    """The cluster has the networks lan and storage, with one interface of lan on each node."""
+    selector = f'device.attributes["{DRIVER}"].pool == "%s"'
+    classes = [f"class|{n}.{DRIVER}|{DRIVER}/{n}|{selector % n} " for n in ("lan", "storage")]
+    devices = [f"device|{node}|d|lan|||" for node in "ab"]
+    known = [*classes, *devices, "served|cpu|intel.com/storage", "all claims"]
+    return "\n".join([*known, *lines]).replace("|", "\t")
+
+
+def claim_of(pod, node, mac="02:00:00:00:00:01|macvlan|macvlan|0", network="lan"):
+    namespace, name = pod.split("/")
+    return [
+        f"claim|{namespace}|{name}|uid-{name}",
+        f"result|{DRIVER}|{node}|d|",
+        "allocated",
+        f"user|{name}",
+        f"status|{DRIVER}|{node}|d||{network}|net1",
+        f"mac|{mac}",
+    ]
+
+
+RUNS = ["pod|ns|web|uid|b|", "uses|web|web"]
+WAITS = "pod|ns|web|uid|||0/2 nodes are available: 2 cannot allocate all claims."
+FULL = "address pool lan has no free IPv4 address. Give the network more addresses"
+# the pod's node, the records, and a part of the answer
+FIRST_QUESTIONS = {
+    "no network": ("b", [RUNS[0]], f'has: lan, storage. Add "{DRIVER}/NAME: 1" under resources'),
+    "a device plugin": ("b", [RUNS[0], "limit|intel.com/storage|1"], "asks for no network"),
+    "annotation": ("b", [RUNS[0], "annotated"], "Set multusAnnotation.enabled"),
+    "misspelt": ("", [WAITS, f"limit|{DRIVER}/lna|1"], f"lan, storage. Write {DRIVER}/lan, and"),
+    "unknown": ("", [WAITS, f"limit|{DRIVER}/other|1"], "lan, storage. Correct the name"),
+    "prefix": ("", [WAITS, "limit|netclaim.io/lan|1"], f"Write {DRIVER}/lan, and"),
+    "class": ("", ["claim|ns|c|u", "request|lan|1", WAITS, "uses|c|c"], f"Write lan.{DRIVER},"),
+    "full": (
+        "",
+        [*claim_of("x/a", "a"), *claim_of("x/b", "b"), WAITS, f"limit|{DRIVER}/lan|1"],
+        "is in use: raise its count",
+    ),
+}
+
+
+@pytest.mark.second_tier("kubectl netclaim")
+@pytest.mark.parametrize("question", FIRST_QUESTIONS)
+def test_first_question_is_answered(plugin, question):
+    node, lines, answer = FIRST_QUESTIONS[question]
+    for command, status in ("explain", 0), ("diagnose", 4):
+        assert plugin({"b": 1}, command, "ns/web", NODE=node, RECORDS=records(*lines))[0] == status
+        assert answer in plugin.stdout and not any("exec" in call for call in plugin.calls)
+
+
+def test_wrong_prefix_has_a_row(plugin):
+    others = ["pod|ns|plain|u2|b|", "pod|ns|gpu|u3|||x", "limit|nvidia.com/gpu|1"]
+    plugin({}, "pods", "-ojson", RECORDS=records(WAITS, "limit|netclaim.io/lan|1", *others))
+    assert [row["network"] for row in json.loads(plugin.stdout)] == ["netclaim.io/lan"]
+
+
+@pytest.mark.second_tier("kubectl netclaim")
+def test_diagnose_of_a_pod_that_waits_for_an_address(plugin):
+    event = f"event|uid-web|2026|PrepareWaiting|{FULL}"
+    shown = records(event, *claim_of("ns/web", "b")[:4], RUNS[0], "pending", RUNS[1])
+    assert plugin({"b": 0}, "diagnose", "ns/web", RECORDS=shown)[0] == 4
+    assert plugin.stdout == f"pod-b\nLikely cause (lan): PrepareWaiting: {FULL}\n"
+    assert plugin({"b": 0}, "diagnose", "ns/web", "-ojson", RECORDS=shown)[0] == 4
+    assert FULL in json.loads(plugin.stdout)["problemsInCluster"][0]["problem"]
+
+
+def test_diagnose_as_json_asks_the_node_of_the_pod(plugin):
+    answer = plugin({"a": 0, "b": 0}, "diagnose", "-o", "json", "ns/web", "to", "10.0.0.1")
+    assert answer == (0, ["pod-b"], "")
+    assert plugin.calls[-1][-6:] == ["diagnose", "ns/web", "to", "10.0.0.1", "-o", "json"]
+
+
+@pytest.mark.second_tier("kubectl netclaim")
+def test_two_pods_with_one_mac_address(plugin):
+    shown = records(*claim_of("x/twin", "a"), *claim_of("ns/web", "b"), *RUNS)
+    cause = "the pod x/twin has the same MAC address, 02:00:00:00:00:01. Give one"
+
+    def run(*words, answer="link ok\nNo fault was found."):
+        status = plugin({"b": 0}, *words, RECORDS=shown, ANSWER=answer)[0]
+        assert cause in plugin.stdout
+        return status
+
+    assert run("pods") == run("pods", "-ojson") == run("explain", "ns/web") == 0
+    assert "link ok" in plugin.stdout
+    assert run("diagnose", "ns/web") == 4
+    assert plugin.stdout.startswith(f"link ok\nLikely cause (lan): {cause}")
+    assert run("diagnose", "ns/web", "-ojson", answer='{\n"checks": [{}]}') == 4
+    assert list(json.loads(plugin.stdout)) == ["problemsInCluster", "checks"]
+
+
+@pytest.mark.second_tier("kubectl netclaim")
+def test_mac_address_that_may_be_shared(plugin):
+    ipvlan = "02:00:00:00:00:01|macvlan|ipvlan|0"
+    own = claim_of("ns/web", "b")
+    for lines in [
+        [*claim_of("x/twin", "b", ipvlan), *claim_of("ns/web", "b", ipvlan)],
+        [*claim_of("x/twin", "a", "02:00:00:00:00:01|macvlan|macvlan|7"), *own],
+        [*claim_of("x/twin", "a", network="storage"), *own],
+        ["down|a", *claim_of("x/twin", "a"), *own],
+        [*own, f"status|{DRIVER}|b|member||lan|net1", own[-1]],  # a bond
+    ]:
+        plugin({}, "pods", "-ojson", RECORDS=records(*lines, *RUNS))
+        assert [row["problem"] for row in json.loads(plugin.stdout)] == [None]
