@@ -127,15 +127,26 @@ static int write_setting(
 	return 0;
 }
 
+/* The settings that netclaim adds by itself are optional, so any other one is a user's. */
+static int refuse_setting(
+	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
+{
+	(void)err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
+		job->sysctls->if_name, s->leaf, s->value ? s->value : "(default)");
+	if (s->if_present.v || !s->value || err->kind == ERR_BUSY)
+		return -1;
+	if (err->kind == ERR_INTERNAL) /* as for a sysctl that can only be read */
+		err->kind = ERR_INVALID;
+	return err_advise(err, CURE_OF_SETTING);
+}
+
 static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *err)
 {
 	const struct sysctl_job *job = ctx;
 
 	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
 		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
-			return err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
-				job->sysctls->if_name, s->leaf,
-				s->value ? s->value : "(default)");
+			return refuse_setting(job, s, err);
 	return 0;
 }
 

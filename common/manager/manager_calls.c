@@ -340,7 +340,7 @@ static int attach_moving(struct manager *m, struct moving *mv, struct device_att
 	const bool brings_up = attach_mode(&a) == ATTACH_BRING_UP;
 
 	if (a.check && link_check_names(&mv->pod, a.check, NULL, err) < 0)
-		return without_not_found(err_wrap(err, NAMES_ARE_INVALID), err);
+		return without_not_found(-1, err);
 	if (config_has_routing(a.allocation->config) || strlist_has(&change->paths, "routes")) {
 		if (update_node_net(m, err) < 0)
 			return without_not_found(-1, err);

@@ -89,7 +89,6 @@ struct device_appeared {
 	const char *name;
 };
 
-#define NAMES_ARE_INVALID "pod interface allocations is invalid"
 struct name_list {
 	struct strlist names;
 	struct strlist claim_uids; /* links that carry the mark of one of these do not count */

@@ -17,7 +17,10 @@ static bool check_link(const struct diagnosis *d)
 	struct device_report *r = d->report;
 	struct check *bad = NULL;
 
-	if (problem_find(d->row, PROBLEM_LOST))
+	if (problem_find(d->row, PROBLEM_NAME_TAKEN))
+		bad = report_bad(r, "link", "create the pod again",
+			"the pod lacks the device, because another interface has its name");
+	else if (problem_find(d->row, PROBLEM_LOST))
 		bad = report_bad(r, "link",
 			"bring its parent or adapter back; netclaim then repairs the pod by itself",
 			"the pod has lost the device: %s", problem_text(d->row, PROBLEM_LOST));

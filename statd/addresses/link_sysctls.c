@@ -131,21 +131,3 @@ void link_sysctls(const struct device_config *c, struct netns_sysctl *ret)
 	else if (link_needs_ipv6(c))
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
 }
-
-static bool names_a_key(const struct err *err, const struct strmap *map)
-{
-	for (size_t i = 0; i < map->n; i++) {
-		cleanup_free char *assignment = xasprintf(".%s = ", map->v[i].key);
-
-		if (strstr(err->message, assignment))
-			return true;
-	}
-	return false;
-}
-
-bool link_sysctls_has_refused(const struct device_config *c, const struct err *err)
-{
-	return c &&
-	       (names_a_key(err, &c->sysctl_ipv4) || names_a_key(err, &c->sysctl_ipv6) ||
-		       names_a_key(err, &c->neigh_ipv4) || names_a_key(err, &c->neigh_ipv6));
-}

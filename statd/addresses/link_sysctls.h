@@ -11,6 +11,3 @@ bool link_needs_ipv6(const struct device_config *c);
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
  * texts are borrowed. */
 void link_sysctls(const struct device_config *c, struct netns_sysctl *ret);
-
-/* Whether this error of netnsd is about a sysctl that the claim or its network sets. */
-bool link_sysctls_has_refused(const struct device_config *c, const struct err *err);

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "statd/addresses/link_sysctls.h"
 #include "statd/allocations/addresses.h"
 
 static void on_retry(struct retry *retry)
@@ -175,14 +174,9 @@ static bool names_parameter(const struct err *err)
 	return parameter_find(path, &outer) != NULL;
 }
 
-void allocation_advise(const struct goal *g, const struct allocation *a, struct err *err)
+void advise_on_parameter(struct err *err)
 {
-	const bool is_of_sysctl = g->now.step == STEP_SYSCTL &&
-				  link_sysctls_has_refused(allocation_row(g, a)->config, err);
-
-	if (is_of_sysctl && err->kind == ERR_INTERNAL)
-		err->kind = ERR_INVALID;
-	if (is_of_sysctl || (err->kind == ERR_INVALID && names_parameter(err)))
+	if (err->kind == ERR_INVALID && names_parameter(err))
 		(void)err_advise(err, CURE_OF_SETTING);
 }
 
@@ -191,7 +185,7 @@ void attach_failed(
 {
 	struct err wrapped = *err;
 
-	allocation_advise(g, a, &wrapped);
+	advise_on_parameter(&wrapped);
 	if (what)
 		(void)err_locate(&wrapped, "%s", what);
 	(void)err_locate(&wrapped, "device %s", allocation_row(g, a)->device_name);

@@ -49,8 +49,8 @@ void allocation_changes_status(struct allocation *a, unsigned delay_ms);
 
 /* Adds a failure. The goal's error has the kind of the first one, and all messages. */
 void goal_fail(struct goal *g, const struct err *err);
-/* Adds the cure if a daemon has refused one of the allocation's parameters. That error is not ERR_INTERNAL. */
-void allocation_advise(const struct goal *g, const struct allocation *a, struct err *err);
+/* Adds the cure if a daemon has refused a parameter. */
+void advise_on_parameter(struct err *err);
 /* As goal_fail(), for one device of an attach. what: the step that failed; NULL: the message names it. */
 void attach_failed(
 	struct goal *g, struct allocation *a, const struct err *err, const char *what);

@@ -52,7 +52,7 @@ struct udp_answers answers_of_sandbox(
 
 static void report_lack(struct goal *g, const struct alloc_row *row, const char *text)
 {
-	cleanup_free char *note = xasprintf("device %s: %s", row->device_name, text);
+	cleanup_free char *note = row_note(row, text);
 
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,

@@ -114,6 +114,8 @@ static void take_answer(struct goal *g, struct allocation *a,
 	bool is_other;
 
 	allocation_take(g, a, &row);
+	if (r->was_there.v && row.mac && r->mac && !str_equal(row.mac, r->mac))
+		inspection_see_new_mac(g->s, a->key);
 	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
 	if (takes_place(g, &row, r))
@@ -262,8 +264,6 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 	const void *result, int *fds UNUSED)
 {
 	const struct link_change *change = allocation_row(g, a)->change;
-	const char *old_mac = allocation_row(g, a)->mac;
-	const struct device_attach_result *r = result;
 
 	a->is_there = true;
 	if (err && err->kind == ERR_NOT_FOUND)
@@ -274,8 +274,6 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 	}
 	if (change && strlist_has(&change->paths, CHANGE_ROUTER))
 		inspection_resume(g->s, a->key);
-	if (old_mac && r->mac && !str_equal(old_mac, r->mac))
-		inspection_see_new_mac(g->s, a->key);
 	take_answer(g, a, result, a->stage);
 	take_change(g, a, result);
 }

@@ -235,8 +235,9 @@ def test_two_pods_with_one_mac_address(plugin):
     assert "link ok" in plugin.stdout
     assert run("diagnose", "ns/web") == 4
     assert plugin.stdout.startswith(f"link ok\nLikely cause (lan): {cause}")
-    assert run("diagnose", "ns/web", "-ojson", answer='{\n"checks": [{}]}') == 4
-    assert list(json.loads(plugin.stdout)) == ["problemsInCluster", "checks"]
+    assert run("diagnose", "ns/web", "-ojson", answer='{\n  "result": "good"\n}') == 4
+    report = json.loads(plugin.stdout)
+    assert report["problemsInCluster"] and report["result"] == "bad"
 
 
 @pytest.mark.second_tier("kubectl netclaim")
