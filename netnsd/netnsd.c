@@ -26,9 +26,10 @@
 #include "netnsd/sysctls.h"
 #include "netnsd/tables.h"
 
-/* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES, but usually needs a few pages. */
+/* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the
+ * second is for a statd that has just restarted. */
 #define MAX_PROBES      64
-#define MAX_INSPECTIONS 16
+#define MAX_INSPECTIONS 2
 
 /* --- serving ------------------------------------------------------------------------------ */
 

@@ -133,6 +133,7 @@ struct statd {
 	struct retry health_retry;
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
+	struct diagnosis *diagnoses; /* netnsd reads the pod of the first one, and the others wait */
 	struct traffic *traffic; /* the reading of counters that is under way; NULL: none */
 };
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/status/diagnosis.h"
 
+#include <utlist.h>
+
 #include "common/wire/api_query.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/plan/claim_filter.h"
@@ -9,7 +11,12 @@
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 
+#define LAST_READING_MS                                                                        \
+	3000 /* after the call: a reading that begins later could exceed five seconds */
+
 struct diagnosis {
+	struct diagnosis *next; /* that waits for netnsd */
+	uint64_t began_ms;
 	struct statd *s;
 	struct rpc_call *call;
 	char *key;
@@ -27,21 +34,32 @@ static void diagnosis_free(struct diagnosis *d)
 
 /* --- netnsd ------------------------------------------------------------------------------- */
 
-static void on_namespace_read(
-	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
-{
-	struct diagnosis *d = ctx;
+static void read_next_namespace(struct statd *s);
 
-	if (err) {
-		d->found.uninspected =
-			xstrdup(err->kind == ERR_NO_METHOD ? "netnsd is older than statd"
-							   : err->message);
-	} else {
-		d->found.netns = xcalloc(1, sizeof(*d->found.netns));
-		rec_copy(&rec_netns_findings, d->found.netns, result);
-	}
+/* why_unread may be NULL. */
+static void end_first_diagnosis(struct statd *s, const char *why_unread)
+{
+	struct diagnosis *d = s->diagnoses;
+
+	LL_DELETE(s->diagnoses, d);
+	d->found.uninspected = xstrdup_opt(why_unread);
 	rpc_reply(d->call, &d->found, NULL);
 	diagnosis_free(d);
+}
+
+static void on_namespace_read(
+	void *statd, const struct err *err, const void *result, int *fds UNUSED)
+{
+	struct statd *s = statd;
+
+	if (!err) {
+		s->diagnoses->found.netns = xcalloc(1, sizeof(struct netns_findings));
+		rec_copy(&rec_netns_findings, s->diagnoses->found.netns, result);
+	}
+	end_first_diagnosis(s, !err                         ? NULL
+			       : err->kind == ERR_NO_METHOD ? "netnsd is older than statd"
+							    : err->message);
+	read_next_namespace(s);
 }
 
 /* netnsd makes some rules from the link as it is, so a change of the link would look like one of these rules. */
@@ -89,11 +107,31 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	else if (row->answers && !row->answers->is_due.v)
 		kept.answers = (struct rec_bool){true, true};
 	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_INSPECT, &request,
-		&netns_fd, 0, on_namespace_read, d);
+		&netns_fd, 0, on_namespace_read, d->s);
 	filter_request_fini(&filter);
 	strlist_fini(&guard.addresses);
 	rec_fini(&rec_udp_answers, &answers);
 	free(sysctls.settings.v);
+}
+
+/* netnsd reads one namespace at a time, because a pod decides how much memory that takes. */
+static void read_next_namespace(struct statd *s)
+{
+	while (s->diagnoses) {
+		const struct alloc_row *row =
+			s->stopping ? NULL
+				    : table_get(s->tables.allocations, s->diagnoses->key);
+
+		if (!row_can_be_inspected(s, row)) {
+			end_first_diagnosis(s, "the pod or statd is ending");
+		} else if (now_ms() - s->diagnoses->began_ms > LAST_READING_MS) {
+			end_first_diagnosis(
+				s, "no time was left to read them: run diagnose again");
+		} else {
+			read_namespace(s->diagnoses, row);
+			return;
+		}
+	}
 }
 
 /* --- the manager -------------------------------------------------------------------------- */
@@ -124,7 +162,9 @@ static void on_link_inspected(
 			d->found.is_changing = (struct rec_bool){true, true};
 		if (d->found.ways && is_service_address(d->s, d->request.destination))
 			d->found.ways->is_service = (struct rec_bool){true, true};
-		read_namespace(d, row);
+		LL_APPEND(d->s->diagnoses, d);
+		if (d->s->diagnoses == d)
+			read_next_namespace(d->s);
 		return;
 	}
 	if (found)
@@ -144,7 +184,8 @@ static const char *or_empty(const char *text)
 void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	const struct diagnose_request *r = request;
-	struct diagnosis *d = NEW(struct diagnosis, .s = statd, .call = call);
+	struct diagnosis *d =
+		NEW(struct diagnosis, .s = statd, .call = call, .began_ms = now_ms());
 	struct err err;
 
 	rec_copy(api_method_info(API_DIAGNOSE)->request, &d->request, r);

@@ -12,6 +12,7 @@ from calls_measures import new_pod
 from children_measures import PARENT, ip, node_with_children
 from lost_measures import PODS, ROUNDS, cost, repeat
 from nsfd import CLONE_NEWNET
+from procs import BUILD
 
 RTMGRP_IPV4_RULE = 0x80
 REST_SECONDS = 2
@@ -87,6 +88,14 @@ def learn_routes(netns, gateway):
     subprocess.run(argv, input=commands, text=True, check=True)
 
 
+def time_of_diagnose(node, device, peer):
+    argv = [BUILD / "statctl", "--runtime-dir", node.runtime_dir, "diagnose", device, peer]
+    began = time.monotonic_ns()
+    shown = subprocess.run(argv, capture_output=True, text=True, check=False).stdout
+    assert "the pod has all routes" in shown and "nftables allow" in shown, shown
+    return time.monotonic_ns() - began
+
+
 def learnt(report, chosen):
     """Each pod is in a subnet of its own, so a new address of the node updates only one of them."""
     pods = {"no learnt route": "192.0.2", f"{LEARNT_ROUTES:,} learnt routes": "198.51.100"}
@@ -103,6 +112,15 @@ def learnt(report, chosen):
         for change in ["add", "del"] * LEARNT_ROUNDS:
             for name, subnet in pods.items():
                 times[name].append(until_all_follow([namespaces[name]], change, f"{subnet}.40"))
+        diagnoses = {
+            name: [
+                time_of_diagnose(node, f"{PARENT}-{i}", f"{subnet}.2:80")
+                for _ in range(LEARNT_ROUNDS)
+            ]
+            for i, (name, subnet) in enumerate(pods.items())
+        }
     first = next(iter(pods))
     rows = [(name, times[name], None if name == first else first) for name in pods]
     report.latencies("learnt", "Until a pod has followed an address of its node", rows)
+    rows = [(name, diagnoses[name], None if name == first else first) for name in pods]
+    report.latencies("learnt_diagnose", "statctl diagnose of a connection", rows)

@@ -158,6 +158,7 @@ def test_a_service_has_devices(started):
     started.run("systemctl", "start", "web")
     shown = started.run("cat", "/run/shown")
     assert [line.split()[0].partition("@")[0] for line in shown.splitlines()] == ["lo", row["PodIfName"]]
+    assert "netclaim's tables are unchanged" in started.run("statctl", "diagnose", "web")
     started.run("systemctl", "stop", "netclaim@web")
     assert json.loads(started.run("statctl", "-o", "json", "allocations"))["allocations"] == []
     assert started.run("ip", "netns") == ""

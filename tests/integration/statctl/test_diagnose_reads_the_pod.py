@@ -6,7 +6,16 @@ import socket
 
 import pytest
 
-from lan_node import DEVICES, NETWORK, OF_POOL, RANGE, RANGE6, LanNode, kinds, pod_named
+from lan_node import (
+    DEVICES,
+    NETWORK,
+    OF_POOL,
+    RANGE,
+    RANGE6,
+    LanNode,
+    kinds,
+    pod_named,
+)
 from procs import wait_for
 from world import CILIUM_BPF, HOST, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK, World, configure
 
@@ -234,6 +243,14 @@ def test_server(node):
 
 
 # --- limits
+
+
+def test_many_interfaces_are_checked_at_once(node):
+    """Each router takes 1.5 s to count as silent, and a late check is not made."""
+    node.start_networks(NETWORK | {"gateway": "192.0.2.254"})
+    with node.use([f"lan-{n}" for n in range(6)], {"podIfName": "net%d"}) as use:
+        found = checks_of(node, "from", f"{HOST[0]}:80", name=use.sandbox["podUID"])
+        assert found["router"].count("bad: ") == 6 and set(found) <= {"router", "server", "route"}
 
 
 @pytest.mark.slow
