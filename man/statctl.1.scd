@@ -147,8 +147,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	_settings_, _routing_, _sysctls_, _nftables_
 		The interface's other settings, and netclaim's routes, rules, neighbor entries,
 		sysctls and nftables rules, are as netclaim would set them now. Each check names up to
-		eight differences. What the pod has added is no difference. Routes that the interface
-		has inherited from the host are not compared.
+		eight differences. What the pod has added is no difference. With _addressing: Inherit_,
+		the routes from the host are not compared.
 
 	_route_
 		The kernel's routes for the connection's packets and for their answers, with source
@@ -166,7 +166,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 		With *from* and a port: a program in the pod listens there, on the interface's address.
 
 	_problem_, _guests_, _bridge_
-		Other problems of the claim's status, and what a bridge hides from the command.
+		Other problems of the claim's status. Virtual machines behind a bridge in the pod,
+		and the node's firewall on a bridge of the node, are not checked.
 
 	With *-o json* or *-o yaml*, the output has _result_, _connection_ and _devices_. Each
 	device has _device_, _interface_, _result_, _hints_ and _checks_. Each check has _check_,

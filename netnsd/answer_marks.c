@@ -9,7 +9,7 @@
  * Only packets to and from hosts outside the link's subnet are examined. Each family has four sets:
  *
  *	called     UDP flows whose first packet arrived on a claimed link: the pod answers them
- *	opened     UDP flows whose first packet left by a claimed link: a reply does not make them `called`
+ *	opened     UDP flows whose first packet the pod has sent, by any link: a reply does not make them `called`
  *	serving    TCP ports that have accepted a connection
  *	tunnelled  TCP flows whose packets arrive on another link, such as the tunnel
  *
@@ -184,8 +184,8 @@ static void end_with_mark(struct nft *nft, uint32_t mark)
 	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
-/* Only a packet on its way to a router is marked. Any other one may be on the link because of IP_PKTINFO, which the kernel
- * ignores when it routes a packet again. */
+/* Only a packet on its way to a router is marked. A program may have sent any other packet to this link by IP_PKTINFO.
+ * A mark makes the kernel route the packet again without that choice, so the packet would lose its link. */
 static void mark_own(const struct family *f)
 {
 	nft_rule(f->nft, f->own);
@@ -213,7 +213,7 @@ static void mark_own(const struct family *f)
 	end_with_mark(f->nft, MARK_OWN);
 }
 
-/* From any port: the route of a wildcard socket was chosen before its packet had a source. */
+/* Answers from every port are marked, because a wildcard socket gets its route before its packet has a source. */
 static void mark_answers(const struct family *f)
 {
 	nft_rule(f->nft, f->answer);
@@ -232,11 +232,9 @@ static void add_address(const struct family *f, const char *input, const struct 
 	match_meta(f->nft, NFT_META_MARK, NFT_CMP_EQ, 0);
 	nft_verdict(f->nft, NFT_GOTO, f->leaving);
 
-	/* only the hook postrouting sees the link that the second routing has chosen */
 	nft_rule(f->nft, LEFT);
 	nft_match_protocol(f->nft, IPPROTO_UDP);
 	match_routed(f, NFT_SOURCE, own);
-	match_meta(f->nft, NFT_META_OIFGROUP, NFT_CMP_EQ, LINK_GROUP_CLAIMED);
 	nft_load_flow(f->nft, f->is_v6, NFT_DESTINATION, BOTH_PORTS);
 	nft_not_in_set(f->nft, &f->called);
 	nft_remember(f->nft, &f->opened);
@@ -285,7 +283,7 @@ static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
 	return link->numbers[LINK_GROUP] == LINK_GROUP_CLAIMED;
 }
 
-/* The request has neither the subnets of the addresses nor their links. */
+/* Reads the subnets of the wanted addresses from the claimed links, because the request has only the addresses. */
 static int read_addresses(
 	const struct strlist *wanted, struct family families[static 2], struct err *err)
 {

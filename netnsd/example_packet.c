@@ -138,7 +138,8 @@ static struct example_packet discovery_packet(const struct ends *e, bool is_answ
 
 	put_short(&p, ETH_HLEN + 4, ND_SIZE);
 	put_byte(&p, ETH_HLEN + 7, UINT8_MAX);
-	put_short(&p, p.transport, (is_answer ? ND_NEIGHBOR_ADVERT : ND_NEIGHBOR_SOLICIT) << 8);
+	put_short(&p, p.transport,
+		is_answer ? ND_NEIGHBOR_ADVERT << 8 : ND_NEIGHBOR_SOLICIT << 8);
 	put_address(&p, p.transport + 8, e, is_answer);
 	put_sender_mac(&p, p.transport + 26, e);
 	if (!is_answer)

@@ -26,7 +26,7 @@ struct example_packet {
 
 #define MAX_EXAMPLE_PACKETS 7
 
-/* Lists the request first. protocol: IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP, or IPPROTO_ICMP for a ping of either family. The
- * request must have a peer, a connection, and ways with an address and an outgoing link. Returns the number. */
+/* Lists the request first. protocol: IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP, or IPPROTO_ICMP for a ping of either family. 
+ * request->peer, ->connection, ->ways->address and ->ways->out->link must be set. Returns the number of packets. */
 size_t example_packets(const struct netns_inspect *request, uint8_t protocol,
 	struct example_packet out[static MAX_EXAMPLE_PACKETS]);

@@ -95,7 +95,7 @@ static void on_readable(uv_poll_t *poll, int status UNUSED, int events UNUSED)
 	rec_fini(desc, result);
 }
 
-/* A child that has exited has closed its socket, so one that is late still has its process ID. */
+/* The kill cannot hit another process: a child whose socket is still open has not exited, so its ID is not in use again. */
 static void on_deadline(uv_timer_t *deadline)
 {
 	struct inquiry *q = deadline->data;

@@ -20,7 +20,8 @@ struct review {
 	struct differences found;
 };
 
-/* A job whose transaction fails may try another form of its table. The differences are those from the first form. */
+/* If its transaction fails, answer_table_set() tries again without the expressions that some kernels lack. So a
+ * difference counts as such a failure, and the pod may have either table. The differences from the first one are reported. */
 static int review_transaction(void *ctx, struct buf *messages, struct err *err)
 {
 	struct review *review = ctx;
@@ -231,8 +232,8 @@ int pod_inspect(const void *ctx, void *result, struct err *err)
 		str_sanitize(to->unread_ruleset);
 	to->has_legacy_tables.v = to->has_legacy_tables.set =
 		read(k->legacy_tables_fd, &byte, 1) > 0;
-	if (has_packets(r) && r->connection->is_inbound.v && r->connection->port.set &&
-		r->ways->in) {
+	if (r->connection && r->connection->is_inbound.v && r->connection->port.set &&
+		r->ways && r->ways->address && r->ways->in) {
 		const struct ip_prefix called = ip_prefix_from(r->ways->address);
 
 		query_listener(r->connection, &called, (int)r->ways->in->ifindex.v, to);

@@ -18,7 +18,7 @@
 #define RULESET_MAX_BYTES   (16u << 20) /* netclaim's largest filter fits */
 #define RULESET_MAX_OBJECTS 8192        /* chains; and as many tables, and sets */
 
-/* A table has its own name twice. */
+/* For a table, both texts are its name. */
 struct object_name {
 	uint8_t family; /* NFPROTO_* */
 	const char *table, *name;

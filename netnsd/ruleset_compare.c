@@ -89,11 +89,11 @@ bool ruleset_expect_table(
 
 	if (!found || found->is_dormant)
 		difference_add(to, PART_NFTABLES,
-			"the pod has %s netclaim's nftables table '%s %s', which %s",
-			found ? "switched off" : "removed", ruleset_family_name(table->family),
-			table->table,
+			"the pod %s netclaim's nftables table '%s %s', which %s",
+			found ? "has switched off" : "lacks",
+			ruleset_family_name(table->family), table->table,
 			str_equal(table->table, "netclaim")
-				? "gives a UDP answer the address that the client has called"
+				? "gives UDP answers the right source, and keeps the pod's own traffic in a VPN's tunnel"
 				: "filters the interface's packets");
 	return found && !found->is_dormant;
 }

@@ -90,7 +90,7 @@ static bool equal_trimmed(const char *a, const char *b)
 	return a_len == b_len && memcmp(a, b, a_len) == 0;
 }
 
-/* A longer value differs from any that a request can have. */
+/* A kernel's value that does not fit is longer than any value of a request, so it still compares as different. */
 #define VALUE_SIZE (REC_MAX_TEXT + 1)
 
 static int read_setting(const struct sysctl_job *job, const char *if_name,
@@ -127,7 +127,7 @@ static int write_setting(
 	return 0;
 }
 
-/* The settings that netclaim adds by itself are optional, so any other one is a user's. */
+/* A setting without if_present comes from a claim or network, so its error gets the cure for a user's mistake. */
 static int refuse_setting(
 	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
 {
@@ -170,12 +170,34 @@ static bool has_value(const struct sysctl_setting *s, const char *present)
 	return strtoll(present, NULL, 10) == wanted;
 }
 
+/* The kernel uses the higher of the interface's value and that of "all". netclaim sets at most 1. */
+static void check_arp_ignore(
+	const struct sysctl_job *job, const char *if_name, struct differences *to)
+{
+	const struct sysctl_setting setting = {
+		.family = {SYSCTL_IPV4, true}, .leaf = "arp_ignore"};
+	char present[VALUE_SIZE];
+	struct err err;
+
+	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
+		if (str_equal(s->leaf, setting.leaf) &&
+			str_equal(if_name, job->sysctls->if_name))
+			return;
+	if (read_setting(job, if_name, &setting, present, &err) == 0 &&
+		equal_trimmed(present, "8"))
+		difference_add(to, PART_SYSCTLS,
+			"the sysctl net.ipv4.conf.%s.arp_ignore is 8, so the pod answers no ARP request",
+			if_name);
+}
+
 void sysctls_compare(int dir_fd, const struct netns_sysctl *sysctls, struct differences *to)
 {
 	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
 	char present[VALUE_SIZE];
 	struct err err;
 
+	check_arp_ignore(&job, "all", to);
+	check_arp_ignore(&job, sysctls->if_name, to);
 	LIST_FOR_EACH (const struct sysctl_setting, s, &sysctls->settings) {
 		/* no message may show the secret */
 		if (!s->value || str_equal(s->leaf, "stable_secret") ||

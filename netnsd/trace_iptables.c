@@ -16,7 +16,7 @@ union match_info {
 	struct xt_tcp tcp;
 	struct xt_udp udp;
 	struct xt_multiport_v1 multiport;
-	struct xt_conntrack_mtinfo2 conntrack; /* revision 3 continues it */
+	struct xt_conntrack_mtinfo2 conntrack; /* revision 3 begins with the same members */
 };
 
 static enum truth unless(enum truth truth, bool is_inverted)

@@ -271,7 +271,7 @@ static enum truth run_payload(struct machine *m, const struct nlattr *data)
 	return store(m, data, NFTA_PAYLOAD_DREG, p->bytes + at, p->known + at, size);
 }
 
-/* The packet and its connection have no mark. A mark may change the route, so any other one ends the trace.
+/* The mark of the packet and of its connection is 0. Another value may change the route, so it ends the trace.
  * netclaim removes its own marks in the next chain, and the routes of the connection allow for them. */
 static enum truth set_mark(struct machine *m, const struct nlattr *data, int reg)
 {

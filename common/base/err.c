@@ -158,6 +158,16 @@ static size_t length_before_place(const char *message)
 	return len;
 }
 
+/* Replaces the message from this offset on. */
+__attribute__((format(printf, 3, 4))) static void append_at(struct err *err, size_t at, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)vsnprintf(err->message + at, ERR_MESSAGE_MAX - at, fmt, ap);
+	va_end(ap);
+}
+
 int(err_advise)(struct err *err, const char *cure)
 {
 	const struct err before = *err;
@@ -165,7 +175,7 @@ int(err_advise)(struct err *err, const char *cure)
 
 	if (len > 0 && !strchr(".?", before.message[len - 1]) &&
 		strlen(before.message) + strlen(cure) + sizeof(". ") <= ERR_MESSAGE_MAX)
-		(void)stpcpy(stpcpy(stpcpy(err->message + len, ". "), cure), before.message + len);
+		append_at(err, len, ". %s%s", cure, before.message + len);
 	return -1;
 }
 
@@ -183,7 +193,7 @@ int(err_locate)(struct err *err, const char *fmt, ...)
 	va_end(ap);
 	if (n <= 0 || at + (size_t)n + sizeof(" []") > ERR_MESSAGE_MAX)
 		return -1;
-	(void)stpcpy(stpcpy(stpcpy(err->message + at, has_place ? ", " : " ["), text), "]");
+	append_at(err, at, "%s%s]", has_place ? ", " : " [", text);
 	return -1;
 }
 

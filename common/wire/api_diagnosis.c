@@ -5,7 +5,7 @@
 
 #include "common/wire/api_internal.h"
 
-#define MAX_NAME 600 /* of an object of nftables, whose bytes may have been replaced */
+#define MAX_NAME 128 /* bytes of the name of a table, chain or expression */
 
 #define REASON(type, member, name, doc)                                                        \
 	REC_STR(type, member, name, REC_OPTIONAL, REC_MAX_TEXT, NULL, doc)

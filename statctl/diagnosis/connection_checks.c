@@ -96,6 +96,18 @@ static char *describe_way(const struct way *way)
 	return buf_take(&text);
 }
 
+/* A changed interface may be the reason why its next hop does not answer. */
+static const char *cure_of_silence(const struct diagnosis *d, const struct way *way)
+{
+	if (has_difference(d, PART_LINK))
+		return NULL;
+	if (way->gateway)
+		return "that address is the gateway of the pod's route. Check that it is switched on, or correct the route in the network or in the program that has added it";
+	if (d->found.other_subnet && !d->found.router_answers.v)
+		return "check the network's subnet, which is not the node's, and that this host is switched on";
+	return "check that this host is switched on, and in the pod's VLAN";
+}
+
 /* what: the packets, as the subject of a sentence. The router has a check of its own. */
 static void check_own_way(const struct diagnosis *d, const struct way *way, const char *what)
 {
@@ -105,11 +117,13 @@ static void check_own_way(const struct diagnosis *d, const struct way *way, cons
 	if (d->found.lacks_uplink.v && !d->found.is_node.v && !d->is_peer_on_node)
 		report_bad(d->report, "route", ADVICE_UPLINK,
 			LACKS_UPLINK ", so no packet reaches %s", PEER(d));
+	else if (way->next_hop.v == HOP_STATIC && !is_by_router && !d->found.is_node.v &&
+		 !d->found.is_local_pod.v)
+		report_unchecked(d->report, "route",
+			"%s %s leave %s, but the pod has a static neighbor entry for the next hop. Compare that entry with the next hop's MAC address",
+			what, PEER(d), by);
 	else if (way->next_hop.v == HOP_SILENT && !is_by_router)
-		report_bad(d->report, "route",
-			d->found.other_subnet && !d->found.router_answers.v
-				? "check the network's subnet, which is not the node's, and that this host is switched on"
-				: "check that this host is switched on, and in the pod's VLAN",
+		report_bad(d->report, "route", cure_of_silence(d, way),
 			"the pod has looked for %s by ARP or neighbor discovery, and no host has answered",
 			way->gateway ? way->gateway : PEER(d));
 	else if (way->gateway && !is_by_router && way->next_hop.v != HOP_ANSWERS)
@@ -134,7 +148,7 @@ static void check_way_in(const struct diagnosis *d)
 
 /* --- the peer calls the pod --------------------------------------------------------------- */
 
-/* hostAccess follows the configuration, so only the device's row has it. */
+/* hostAccess can change while the pod runs, so it is read from the offered device, not from the allocation. */
 static bool is_hidden_from_node(const struct diagnosis *d)
 {
 	json_auto_t *prepared = packed_open(d->row->prepared_device);
@@ -242,7 +256,7 @@ static void show_other_way(const struct diagnosis *d, const struct connection_wa
 	if (w->is_group.v)
 		why = ". Hosts of this network get them only if the program chooses the interface, or if the network has discovery: true";
 	else if (w->out->role.v == ROLE_ADDED)
-		why = ", which a program in the pod has added, such as a VPN client. Where that interface leads is unknown";
+		why = ". A program in the pod, such as a VPN client, has added that other interface, and where it leads is unknown";
 	else if (d->found.is_node.v || d->found.is_local_pod.v)
 		why = ", through the cluster's network";
 	else if (w->is_in_cluster.v)
@@ -264,7 +278,7 @@ static void check_outbound_route(const struct diagnosis *d)
 	else if (w->out->refusal)
 		report_bad(d->report, "route",
 			unless_explained(d,
-				"remove such a route or rule that the pod has added, or add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]"),
+				"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]. If a program in the pod blocks the destination, as a VPN's kill switch does, exempt the destination there"),
 			"the pod %s to %s", w->out->refusal, PEER(d))
 			->drops_connection =
 			w->address ||
@@ -288,22 +302,24 @@ static bool has_filter_of_pool(const struct diagnosis *d)
 	return d->row->filter && d->row->filter->rules.v > 1;
 }
 
-/* The chains of the pool's filter end with 1, and those of the claim's with the next number. */
+/* netnsd numbers the chains of the filters: ingress-1 is the pool's if that has a filter, and otherwise the claim's. */
 static void blame_own_filter(
 	const struct diagnosis *d, const struct firewall_verdict *v, const char *connection)
 {
 	const bool is_of_pool = has_filter_of_pool(d) && str_has_suffix(v->chain, "-1"),
 		   is_ingress = v->cause.v == DROP_INGRESS;
-	const char *cure = is_ingress ? "allow this connection in that ingress"
-				      : "allow this connection in that egress";
+	const char *cure =
+		is_ingress ? "add a rule for this connection to the list ingress of the network"
+			   : "add a rule for this connection to the list egress of the network";
 
-	if (is_of_pool && !d->pool)
-		cure = "delete the pod, or restore the network; a running pod keeps the filter of a network that was removed or renamed";
+	if (!is_of_pool)
+		cure = "add a rule for this connection to the parameters in the ResourceClaimTemplate, and create the pod again";
+	else if (!d->pool)
+		cure = "that network was removed or renamed, and a running pod keeps its filter. Delete the pod, or restore the network and add a rule to it";
 	drops(report_bad(d->report, "filter", cure,
-		"netclaim's filter drops connections %s: no rule in %s of %s%s%s allows them",
+		"netclaim's filter drops connections %s: no rule in %s of %s%s allows them",
 		connection, drop_cause_names[v->cause.v], is_of_pool ? "pool " : "the claim",
-		is_of_pool ? d->row->logical_pool : "",
-		is_of_pool && !d->pool ? ", which was removed," : ""));
+		is_of_pool ? d->row->logical_pool : ""));
 }
 
 /* The caller frees the result. */
@@ -331,7 +347,9 @@ static void blame_firewall(
 		blame_own_filter(d, v, connection);
 	else if (is_netclaims)
 		report_bad(d->report, "filter",
-			"turn antiSpoofing off in the network, if the pod is a DHCP server or has to send from another IP or MAC address",
+			has_difference(d, PART_LINK)
+				? NULL
+				: "turn antiSpoofing off in the network, if the pod is a DHCP server or has to send from another address",
 			"antiSpoofing drops the pod's packets of connections %s", connection)
 			->drops_connection = v->packet.v != PACKET_NEIGHBOR;
 	else if (v->packet.v == PACKET_NEIGHBOR)
@@ -444,7 +462,7 @@ void check_connection(const struct diagnosis *d)
 		blame_family(d);
 	} else if (w->is_service.v && !d->peer->is_client) {
 		report_unchecked(d->report, "route",
-			"%s is the ClusterIP of a Service. Cilium may translate it before the pod's routes and filter see it, so run diagnose with the address of the Service's endpoint, too",
+			"%s is the ClusterIP of a Service. A pod network such as Cilium may translate it before the pod's routes and filter see it, so run diagnose with the address of the Service's endpoint, too",
 			PEER(d));
 	} else {
 		(d->peer->is_client ? check_inbound_route : check_outbound_route)(d);

@@ -5,7 +5,8 @@
 #include "common/record/check.h"
 #include "statctl/diagnosis/device_diagnosis.h"
 
-#define OLDER_MANAGER "statd or the device's manager is older than statctl"
+#define MAX_CAUSES_OF_PART 2 /* further differences have the same cure, and are only listed */
+#define OLDER_MANAGER      "statd or the device's manager is older than statctl"
 
 /* --- the link ----------------------------------------------------------------------------- */
 
@@ -233,7 +234,9 @@ static struct check *blame_router(const struct diagnosis *d)
 			f->router);
 	if (may_be_deaf(d) && !is_dead)
 		return report_bad(r, "router",
-			"mend the other fault first, because it may be the reason, and run diagnose again",
+			has_difference(d, PART_LINK)
+				? NULL
+				: "restore netclaim's nftables first, because their change may be the reason, and run diagnose again",
 			"the router %s does not answer the pod", f->router);
 	if (vlan)
 		return report_bad(r, "router",
@@ -306,10 +309,12 @@ static void check_part(const struct diagnosis *d, enum pod_part part,
 		[PART_NFTABLES] = {"nftables", "netclaim's tables are unchanged",
 			"delete the pod, which then gets the tables again. If the pod loads a firewall, have that replace only its own tables instead of running 'flush ruleset'"},
 	};
+	size_t n = 0;
 
 	LIST_FOR_EACH (const struct difference, difference, found)
 		if (difference->part.v == part)
-			report_bad(d->report, parts[part].name, parts[part].cure, "%s",
+			report_bad(d->report, parts[part].name,
+				n++ < MAX_CAUSES_OF_PART ? parts[part].cure : NULL, "%s",
 				difference->text);
 	if (why_not)
 		report_unchecked(d->report, parts[part].name, "%s", why_not);
@@ -350,7 +355,7 @@ static void check_problems(const struct diagnosis *d)
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			report_bad(d->report, "problem",
-				"remove the cause that is named above; netclaim then updates the pod by itself",
+				"do what that message advises. netclaim updates the pod by itself as soon as the cause is gone",
 				"%s", problem_text(d->row, *kind));
 	if (note)
 		strlist_printf(

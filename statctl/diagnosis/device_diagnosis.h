@@ -17,7 +17,7 @@ struct diagnosis {
 	bool has_dhcp_client;            /* ipam-dhcp is connected */
 	const struct diagnosed_peer *peer;
 	bool is_peer_on_node;  /* a device of this node has the peer's address */
-	bool shows_connection; /* no other device of the pod is closer to the connection */
+	bool shows_connection; /* of the pod's devices, this one reports on the connection */
 	struct link_findings found;
 	bool is_inspected;     /* found is set */
 	bool has_no_interface; /* netclaim puts no link of the device into the pod */

@@ -62,7 +62,8 @@ static void on_namespace_read(
 	read_next_namespace(s);
 }
 
-/* netnsd makes some rules from the link as it is, so a change of the link would look like one of these rules. */
+/* netnsd derives some rules from the link's present addresses and settings. If the pod has changed those, unchanged
+ * rules would seem to differ. */
 static bool is_link_unchanged(const struct link_findings *found, const struct alloc_row *row)
 {
 	LIST_FOR_EACH (const struct difference, difference, &found->differences)
@@ -71,7 +72,7 @@ static bool is_link_unchanged(const struct link_findings *found, const struct al
 	return strlist_has_all(&found->addresses, &row->addresses);
 }
 
-/* A table that is behind its description, or is of a pool that was removed, is only looked for. */
+/* If statd cannot tell which rules a table has, as after its pool was removed, netnsd only checks that the table exists. */
 static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 {
 	const struct statd *s = d->s;
@@ -95,12 +96,12 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	if (present.rules.v && present.rules.v == wanted.rules.v &&
 		!filter_is_unknown(&s->config.spec.pools, row))
 		request.filter = &filter.message;
-	else if (present.rules.v)
+	else if (present.rules.set)
 		kept.filter = filter.message.name;
 	if (filter_has_guard_table(row) && present.anti_spoofing.v == wanted.anti_spoofing.v &&
 		is_link_unchanged(&d->found, row) && !problem_find(row, PROBLEM_INCOMPLETE))
 		request.guard = &guard;
-	else if (filter_has_guard_table(row) && present.anti_spoofing.v)
+	else if (filter_has_guard_table(row) && present.anti_spoofing.set)
 		kept.guard = guard.if_name;
 	if (row->answers && !row->answers->is_due.v && is_link_unchanged(&d->found, row))
 		request.answers = &answers;

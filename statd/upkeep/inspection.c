@@ -102,8 +102,10 @@ static void on_round_due(struct retry *retry)
 	struct err err;
 
 	if (!row_can_be_inspected(k->s, row)) {
-		(void)err_set(
-			&err, ERR_CONFLICT, "the device is not attached to a running pod");
+		(void)err_set(&err, ERR_CONFLICT, "%s",
+			row && row->state.v == STATE_ATTACHED
+				? "netclaim has just restarted, and the container runtime has not passed it the pod yet. Try again in a few seconds"
+				: "the device is not attached to a running pod");
 		end_order(k, NULL, &err);
 		inspection_free(k);
 		return;
@@ -315,6 +317,10 @@ static char *describe_conflict(const struct inspection *k, const struct alloc_ro
 
 static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
 {
+	LIST_FOR_EACH (const struct difference, difference, &found->differences)
+		if (difference->part.v ==
+			PART_LINK) /* the pod's own change may be the reason */
+			return NULL;
 	if (found->is_stp_blocked.v)
 		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
 	if (!found->router || found->router_answers.v || !found->router_answers_node.v)

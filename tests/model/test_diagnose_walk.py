@@ -102,7 +102,7 @@ class Case:
         ]
 
     def choose_break(self, network, routing_before):
-        """The kinds are about equally likely, although they have very different numbers of objects."""
+        """The kind is chosen first, because the kinds have very different numbers of objects."""
         pod, family = self.pod, 6 if self.v6 else 4
         kinds = [
             *[lambda: sabotage.of_routing(pod, routing_before, family)] * 3,

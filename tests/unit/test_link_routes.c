@@ -277,7 +277,7 @@ END_TEST
 #define OLD_FORM       OF_ETH0 "; " DEFAULT_ROUTE " metric 1" HALVES("net1 via 10.0.0.1 metric 1")
 #define OF_NET2        "0.0.0.0/0 net2 via 10.7.0.1 site"
 
-/* Without a route, the case converts. */
+/* A case without a route calls preferred_route_convert(). */
 static const struct {
 	const char *name, *before, *route, *after;
 } preferences[] = {

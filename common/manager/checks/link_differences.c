@@ -162,7 +162,8 @@ static int describe_routes(const struct comparison *c, struct route_list *ret, s
 	return 0;
 }
 
-/* The routes that the pod has learnt are read only if one is still missing, because somebody may have added it again by hand. */
+/* Routes of other protocols are read last, and only if a route is still missing: a routing daemon may have added very
+ * many. A user who adds a deleted route again with ip(8) gives it such a protocol. */
 static int compare_routes(const struct comparison *c, struct err *err)
 {
 	static const uint8_t protocols[] = {RTPROT_KERNEL, LINK_PROTO, 0};
@@ -226,7 +227,8 @@ static int compare_rules(const struct comparison *c, struct err *err)
 	return 0;
 }
 
-/* The tables and rules for answers and for the cluster. Their plan depends on the alias. */
+/* The tables and rules for answers and for the cluster. The plan finds netclaim's links by the mark in their
+ * IFLA_IFALIAS, so it cannot be made for a link that has lost its mark. */
 static int compare_plan(
 	const struct comparison *c, const struct neighbor_list *neighbors, struct err *err)
 {
@@ -259,7 +261,9 @@ static void compare_neighbors(const struct comparison *c, const struct neighbor_
 {
 	LIST_FOR_EACH (const struct neighbor_option, option, &c->config->neighbors) {
 		const char *mac = option->mac && !option->proxy.v ? option->mac : "";
-		bool is_there = present->n == MAX_LISTED_NEIGHBORS; /* it may be in the rest */
+		bool is_there =
+			present->n ==
+			MAX_LISTED_NEIGHBORS; /* the list was cut, so it proves nothing */
 
 		LIST_FOR_EACH (const struct link_neighbor, neighbor, present)
 			is_there |= ip_address_equal(

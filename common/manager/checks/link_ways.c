@@ -212,6 +212,17 @@ static struct route_question packet_of(
 	return packet;
 }
 
+/* If an IPv6 lookup without a source fails, the kernel repeats it with a source, so only that second one counts. */
+static bool has_first_route(
+	const struct link_inspection *k, const struct route_question *packet)
+{
+	struct link_route route;
+	struct err none;
+
+	return !ip_prefix_is_v6(&packet->destination) ||
+	       nl_route_ask(k->pod, packet, &route, &none) == 0;
+}
+
 /* Whether netnsd/answer_marks.c marks this answer, so that the kernel routes it again. */
 static bool gets_mark(const struct link_inspection *k, const struct link_info *link,
 	const struct ip_prefix *called, const struct route_question *answer)
@@ -235,7 +246,7 @@ static int find_inbound(const struct link_inspection *k, const struct link_info 
 	struct route_question packet = packet_of(k, link);
 	struct link_route route;
 
-	if (packet.protocol == IPPROTO_UDP &&
+	if (packet.protocol == IPPROTO_UDP && has_first_route(k, &packet) &&
 		find_way_out(k, link, &packet, &route, &to->unbound, err) < 0)
 		return -1;
 	packet.source = ip_prefix_host(called);
@@ -246,8 +257,8 @@ static int find_inbound(const struct link_inspection *k, const struct link_info 
 	return find_way_in(k, link, link->ifindex, &packet, &to->in, err);
 }
 
-/* In IPv6 the kernel chooses a source even if the first lookup fails: ip6_dst_lookup_tail(), net/ipv6/ip6_output.c. For
- * a peer in the link's subnet, that is the link's address `near`. */
+/* In IPv6 the kernel chooses a source even if the first lookup fails: ip6_dst_lookup_tail(), net/ipv6/ip6_output.c. It then
+ * looks up the route again. `near` is the link's address, which it most likely chooses. */
 static int find_outbound(const struct link_inspection *k, const struct link_info *link,
 	const struct ip_prefix *near, struct connection_ways *to, struct err *err)
 {
@@ -257,11 +268,11 @@ static int find_outbound(const struct link_inspection *k, const struct link_info
 
 	if (nl_route_ask(k->pod, &packet, &route, &none) == 0)
 		packet.source = route.source;
-	else if (ip_prefix_is_v6(near) && ip_prefix_has(near, &packet.destination))
+	else if (ip_prefix_is_v6(near))
 		packet.source = ip_prefix_host(near);
 	to->address = address_or_null(&packet.source);
 	to->is_group = flag(route.type == RTN_BROADCAST || route.type == RTN_MULTICAST);
-	if (to->is_group.v) /* with a source, the kernel would take the link that has it */
+	if (to->is_group.v) /* a lookup with a source would take the link of that address, whatever the routes say */
 		packet.source = (struct ip_prefix){0};
 	if (find_way_out(k, link, &packet, &route, &to->out, err) < 0)
 		return -1;

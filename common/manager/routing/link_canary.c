@@ -16,7 +16,8 @@ bool link_needs_canary(const struct device_config *config)
 				 options->addressing.v == ADDRESSING_INHERIT);
 }
 
-/* A kernel without policy routing puts it into the main table. No packet has this destination. */
+/* No packet has this destination, so the route is harmless even in the main table, where a kernel without policy
+ * routing puts it. */
 static struct link_route canary_of(int ifindex)
 {
 	return (struct link_route){.destination = {.bits = 32, .length = 32},

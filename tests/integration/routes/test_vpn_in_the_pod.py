@@ -87,10 +87,10 @@ def check_own_udp(world, pod, far, family, port):
         udp_socket(world.peer, family, *to) as outside,
         udp_socket(far, family, *to) as tunnelled,
     ):
-        for _ in "first", "after a reply":
+        for replier in tunnelled, outside, tunnelled:  # a reply from the LAN changes nothing
             own.sendto(b"?", to)
             assert first_to_receive(outside, tunnelled) is tunnelled, (family, port)
-            tunnelled.sendto(*tunnelled.recvfrom(1))
+            replier.sendto(*tunnelled.recvfrom(1))
             own.recv(1)
 
 

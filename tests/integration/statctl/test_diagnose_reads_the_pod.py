@@ -17,7 +17,18 @@ from lan_node import (
     pod_named,
 )
 from procs import wait_for
-from world import CILIUM_BPF, HOST, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK, World, configure
+from world import (
+    CILIUM_BPF,
+    HOST,
+    LAN_SUBNETS,
+    OUTSIDE,
+    ROUTER,
+    UPLINK,
+    World,
+    configure,
+    reaches,
+    source_seen,
+)
 
 pytestmark = pytest.mark.needs_root
 
@@ -106,6 +117,21 @@ def test_healthy_pod_has_no_difference(node, kind, which):
         assert set(checks_of(node, name=DEVICES[kind][0])) <= {"filter"}
 
 
+@pytest.mark.in_vm
+@pytest.mark.parametrize("which", ["vrf", "ipvlan"])
+def test_healthy_pod_of_the_vm_has_no_difference(node, which):
+    """The kernel of the VM is older, so it may list a rule in another form."""
+    more = {
+        "vrf": {"parameters": {"interface": {"vrf": {"name": "red"}}}},
+        "ipvlan": {"type": "ipvlan"},
+    }
+    ipv6 = {"ranges": [RANGE6], "gateway": ROUTER[0], "routes": [{"destination": "10.9.0.0/16"}]}
+    closed = {"ingress": PORT_53, "antiSpoofing": True}
+    with web(node, NETWORK | ipv6 | closed | more[which]):
+        assert set(checks_of(node, "from", f"{HOST[0]}:53")) == {"server"}
+        assert "no rule in ingress" in checks_of(node, "from", f"{HOST[0]}:80")["filter"]
+
+
 def test_two_faults_are_both_named(node, world):
     routes = [{"destination": "10.9.0.0/16", "viaRouter": True}]
     with web(node, NETWORK | {"gateway": ROUTER[0], "routes": routes}) as use:
@@ -165,6 +191,34 @@ def test_answers_that_enter_a_tunnel(node):
         assert not checks_of(node, "from", HOST[0])
 
 
+def test_routed_ipv6_in_a_cluster_without_ipv6(node, world):
+    """Only a lookup with a source finds the router, and the kernel makes one."""
+    ipv6 = {"subnet": LAN_SUBNETS[1], "rangeStart": "2001:db8:1::200", "gateway": ROUTER[1]}
+    use = web(node, NETWORK | {"ranges": [ipv6]})
+    use.pod = world.pod()
+    use.pod.run("sysctl", "-w", "net.ipv6.conf.eth0.disable_ipv6=1")
+    with use:
+        assert source_seen(use.pod, world.peer, OUTSIDE[1])
+        assert not checks_of(node, f"[{OUTSIDE[1]}]:80")
+        assert set(checks_of(node, "from", f"[{OUTSIDE[1]}]:53/udp")) == {"server"}
+
+
+def test_what_keeps_neighbors_apart(node):
+    with web(node) as use:
+        use.pod.ip(f"neighbor replace {HOST[0]} lladdr 02:00:00:00:99:99 dev net1")
+        use.pod.run("sysctl", "-w", "net.ipv4.conf.all.arp_ignore=8")
+        found = checks_of(node, f"{HOST[0]}:80")
+        assert "static neighbor entry" in found["route"] and "no ARP request" in found["sysctls"]
+
+
+def test_changed_mac_address_is_the_only_cause(node):
+    with web(node, NETWORK | {"antiSpoofing": True}) as use:
+        use.pod.ip("link set net1 address 02:11:22:33:44:55")
+        assert not reaches(use.pod, HOST[0])
+        _, cause = node.statctl("diagnose", "web", f"{HOST[0]}:80").split("Likely cause: ")
+        assert "has the MAC address 02:11:22:33:44:55" in cause and not kinds(node)
+
+
 def test_routes_depend_on_protocol_and_port(node):
     with web(node) as use:
         use.pod.ip("rule add priority 5 ipproto udp dport 53 prohibit")
@@ -192,8 +246,13 @@ def test_filter_of_a_renamed_network(node):
     with web(node, closed) as use:
         node.change_spec(networks=[closed | {"name": "office"}])
         use.attach()
-        assert "pool lan, which was removed," in checks_of(node, "from", f"{HOST[0]}:80")["filter"]
+        shown = node.statctl("diagnose", "web", "from", f"{HOST[0]}:80")
+        assert "no rule in ingress of pool lan" in shown and "was removed or renamed" in shown
         assert "filter" not in checks_of(node, "from", f"{HOST[0]}:53")
+        use.pod.run("nft", "flush ruleset")
+        node.change_spec()
+        use.attach()
+        assert "lacks netclaim's nftables table 'inet netclaim-net1'" in checks_of(node)["nftables"]
 
 
 def test_anti_spoofing_silences_a_dhcp_server(node):
@@ -255,7 +314,7 @@ def test_many_interfaces_are_checked_at_once(node):
 
 @pytest.mark.slow
 def test_many_routes_and_rules_are_read_in_time(node):
-    """netnsd and the manager give up at their deadlines, so a result shows that they were in time."""
+    """netnsd and the manager give up at their deadlines, so a result shows they were in time."""
     with web(node) as use:
         learnt = (f"{11 + (n >> 16)}.{n >> 8 & 255}.{n & 255}.0/24" for n in range(100_000))
         configure(use.pod, *(f"route add {to} via {HOST[0]} proto bird" for to in learnt))

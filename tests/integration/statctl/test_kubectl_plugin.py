@@ -38,7 +38,7 @@ if "RECORDS" in os.environ and "go-template" in " ".join(words):
 if "node" in words:
     print(os.environ.get("READY", "True"), end="")
     sys.exit()
-selected = [word.rpartition("=")[2] for word in words if word.startswith("--field-selector=spec.nodeName=")]
+selected = [word.rpartition("=")[2] for word in words if word.startswith("--field-selector=") and "spec.nodeName=" in word]
 for node in nodes:
     values = {".spec.nodeName": node, ".metadata.namespace": "ns", ".metadata.name": f"pod-{node}", '" "': " "}
     if selected in ([], [node]):
