@@ -5,6 +5,7 @@
 #include <linux/capability.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
+#include <string.h>
 
 #include "common/netdev/netlink/netlink.h"
 #include "netnsd/kernel_query.h"
@@ -124,6 +125,7 @@ static struct outcome trace_protocol(
 	const size_t n = example_packets(r, protocol, packets);
 	struct outcome worst = {0};
 
+	memset(tracer->may_be_filled, 0, tracer->ruleset->sets.n * sizeof(bool));
 	for (size_t i = 0; i < n && worst.result.fate != FATE_DROPPED; i++) {
 		const struct trace_result result = trace_packet(tracer, &packets[i]);
 
@@ -200,6 +202,7 @@ static int inspect_nftables(
 {
 	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, err);
 	cleanup_ruleset struct ruleset present = {0};
+	cleanup_free bool *filled = NULL;
 	struct outcome outcome;
 
 	if (fd < 0 ? err->sys != EPROTONOSUPPORT : query_ruleset(fd, &present, err) < 0)
@@ -208,7 +211,8 @@ static int inspect_nftables(
 	find_own_chains(&present, to);
 	if (!has_packets(r))
 		return 0;
-	outcome = trace_connection(&(struct tracer){&present, query_set, &fd}, r);
+	filled = xcalloc(present.sets.n + 1, sizeof(*filled));
+	outcome = trace_connection(&(struct tracer){&present, query_set, &fd, filled}, r);
 	to->firewall = verdict_of(&outcome);
 	return 0;
 }

@@ -21,6 +21,7 @@ struct tracer {
 	const struct ruleset *ruleset;
 	set_lookup_fn *look_up;
 	void *ctx;
+	bool *may_be_filled; /* for each set: a rule may have added an earlier packet of the connection to it */
 };
 
 struct trace_result {

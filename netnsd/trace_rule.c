@@ -204,6 +204,8 @@ static enum truth run_lookup(struct machine *m, const struct nlattr *data)
 		return cannot_tell(m);
 	has = t->look_up(
 		t->ctx, set, is_known(m, at, set->key_size) ? m->value + at : NULL, &value);
+	if (has == TRUTH_NO && t->may_be_filled[set - t->ruleset->sets.v])
+		has = TRUTH_MAYBE;
 	if (!attr_in(data, NFTA_LOOKUP_DREG) || has == TRUTH_NO)
 		return negated(has, attr_number(data, NFTA_LOOKUP_FLAGS) & NFT_LOOKUP_F_INV);
 	return take_value(m, data, NFTA_LOOKUP_DREG, (const void *)value.data);
@@ -212,6 +214,12 @@ static enum truth run_lookup(struct machine *m, const struct nlattr *data)
 /* An element with a limit of its own decides whether the rule goes on. */
 static enum truth run_dynset(struct machine *m, const struct nlattr *data)
 {
+	const struct tracer *t = m->c->tracer;
+	const struct ruleset_set *set = ruleset_set(
+		t->ruleset, &m->chain->id, attr_text(attr_in(data, NFTA_DYNSET_SET_NAME)));
+
+	if (set && attr_number(data, NFTA_DYNSET_OP) != NFT_DYNSET_OP_DELETE)
+		t->may_be_filled[set - t->ruleset->sets.v] = true;
 	if (!attr_in(data, NFTA_DYNSET_EXPR) && !attr_in(data, NFTA_DYNSET_EXPRESSIONS))
 		return negated(
 			TRUTH_YES, attr_number(data, NFTA_DYNSET_FLAGS) & NFT_DYNSET_F_INV);

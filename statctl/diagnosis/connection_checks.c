@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <inttypes.h>
 #include <linux/rtnetlink.h>
+#include <string.h>
 
 #include "common/record/json_member.h"
 #include "statctl/diagnosis/device_diagnosis.h"
@@ -267,6 +268,7 @@ static void show_other_way(const struct diagnosis *d, const struct connection_wa
 		"packets to %s leave %s, and not by this interface%s", PEER(d), by, why);
 }
 
+/* An IPv6 socket keeps the route that it has got without a source for a while, so a refusal there is not certain. */
 static void check_outbound_route(const struct diagnosis *d)
 {
 	const struct connection_ways *w = d->found.ways;
@@ -280,10 +282,7 @@ static void check_outbound_route(const struct diagnosis *d)
 			unless_explained(d,
 				"add a route to the network, as in routes: [{destination: SUBNET, viaRouter: true}]. If a program in the pod blocks the destination, as a VPN's kill switch does, exempt the destination there"),
 			"the pod %s to %s", w->out->refusal, PEER(d))
-			->drops_connection =
-			w->address ||
-			!ip_prefix_is_v6(
-				&d->peer->address); /* IPv6 tries again with a source */
+			->drops_connection = !ip_prefix_is_v6(&d->peer->address);
 	else if (w->out->role.v == ROLE_LOCAL)
 		report_good(d->report, "route", "%s is the pod's own address", PEER(d));
 	else if (w->out->role.v == ROLE_OWN)
@@ -338,7 +337,7 @@ static void blame_firewall(
 {
 	const bool is_netclaims = v->cause.set && !has_difference(d, PART_NFTABLES);
 	const char *cure =
-		v->cause.set
+		strstr(v->table, " netclaim") && has_difference(d, PART_NFTABLES)
 			? NULL
 			: "allow them in the pod's firewall; 'nft -a list ruleset' in the pod shows the handles";
 	cleanup_free char *rule = describe_rule(v);

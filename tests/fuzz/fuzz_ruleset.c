@@ -35,13 +35,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct example_packet packets[MAX_EXAMPLE_PACKETS];
 	const size_t n = example_packets(&request, IPPROTO_TCP, packets);
 	struct netns_findings found = {0};
+	cleanup_free bool *filled = xcalloc(size + 1, sizeof(*filled));
 	struct err err;
 
 	buf_put(&r.messages, data, size);
 	assert(ruleset_index(&r, &err) == 0);
 	for (size_t i = 0; i < n; i++) {
 		const struct trace_result result =
-			trace_packet(&(struct tracer){&r, look_up, &r}, &packets[i]);
+			trace_packet(&(struct tracer){&r, look_up, &r, filled}, &packets[i]);
 
 		assert((result.fate == FATE_PASSES) == !result.chain);
 	}
