@@ -156,6 +156,17 @@ static bool addresses_differ(const struct alloc_row *row, const struct strlist *
 	return !strlist_has_all(present, &row->addresses);
 }
 
+/* Whether a repair that has failed has no better chance now. Its own attach makes the manager suspect the link, and
+ * that must not start the next try. */
+static bool is_like_last_try(
+	const struct goal *g, const struct allocation *a, const struct device_verdict *verdict)
+{
+	return strlist_has(&a->claim->returned, a->key) && !verdict->lost &&
+	       !verdict->is_back.v &&
+	       str_equal(
+		       verdict->impaired, problem_text(allocation_row(g, a), PROBLEM_IMPAIRED));
+}
+
 static void on_verified(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
@@ -171,7 +182,7 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 	}
 	if (err || !verdict->is_back.v) /* the node may use that link */
 		a->due &= ~DUE(STEP_LOOK_FOR);
-	if (err)
+	if (err || is_like_last_try(g, a, verdict))
 		return;
 	if (verdict->lost)
 		allocation_set_lost(g, a, verdict->lost);
