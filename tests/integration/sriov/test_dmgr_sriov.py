@@ -894,7 +894,7 @@ def test_refused_option_leaves_the_link_on_the_host(statd, host, pod, vf0):
     prepared = statd.setup(vf0, config=pod_links.ADDRESSES | {
         "rules": [{"source": "10.5.0.0/24", "table": 100}],
         "routes": [{"destination": "10.7.0.0/16"}, {"destination": "default", "gateway": "10.8.0.1"}]})
-    message = statd.in_pod("device.attach", pod, prepared, refused="internal")
+    message = statd.in_pod("device.attach", pod, prepared, refused="invalid")
     assert "routes[1] default: Nexthop has invalid gateway" in message
     assert "net1" not in pod.links() and "32765" not in pod.ip("rule")
     assert (host.state() | {"ifalias": ""}, pod_links.routing(host.ip, "vf0")) == (before[0] | {"ifalias": ""}, before[1])
