@@ -337,6 +337,10 @@ refusal.
 *netclaim_operator_stopped*{config} (gauge)
 	1 if no further node gets a changed ClusterConfig, because a node does not run it.
 
+*netclaim_operator_rollout*{config,reason} (gauge)
+	Always 1. _reason_ is that of the ClusterConfig's condition _RolledOut_, such as _Complete_,
+	_InProgress_ or _Stopped_.
+
 *netclaim_operator_fields_hidden*{config} (gauge)
 	1 while the CRDs lack fields that a ClusterConfig uses.
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The metrics of the operator, each a row of the table at the end; netclaim-operatord(8)
  * describes them. A ClusterConfig is a label: there are as many as an administrator made. */
+#include "common/kube/objects/node_config.h"
 #include "common/metrics/metric_text.h"
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
@@ -37,6 +38,17 @@ static void put_stopped(const struct scraping *to)
 {
 	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
 		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || c->spec.invalid);
+}
+
+/* Reads the stored status, so that all replicas agree with each other and with kubectl. */
+static void put_rollout(const struct scraping *to)
+{
+	for (const struct config *c = to->o->world.configs; c; c = c->hh.next) {
+		const char *reason = text_at(find_condition(c->status, CONDITION_ROLLOUT), "reason");
+
+		if (*reason)
+			metric_put(to->out, to->metric, VALUES(c->name, reason), 1);
+	}
 }
 
 static void put_fields_hidden(const struct scraping *to)
@@ -170,6 +182,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
 			 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
 			.put = put_stopped},
+		{{"netclaim_operator_rollout", METRIC_GAUGE, {"config", "reason"},
+			 "The reason of a ClusterConfig's condition RolledOut; always 1."},
+			.put = put_rollout},
 		{{"netclaim_operator_fields_hidden", METRIC_GAUGE, {"config"},
 			 "Whether the CRDs lack fields that a ClusterConfig uses."},
 			.put = put_fields_hidden},

@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 import mprpc
 
 
-def start(node, played, world, *networks, wait=30):
+def start(node, played, world, *networks, wait=30, statd=()):
     played.configure(*networks)
     played.operator.start("operatord", "--max-unavailable", 1)
-    node.statd = node.start_statd("--prepare-wait", str(wait))
+    node.statd = node.start_statd("--prepare-wait", str(wait), *statd)
     node.start_netnsd(via=world.node.inside())
     node.start_macvlan(via=world.node.inside())
     node.start_draplugind()

@@ -9,13 +9,10 @@ import pytest
 import yaml
 
 import tools
+from monitoring_files import ALERTS, DASHBOARD, MONITORING, RULES, TARGETS
 from procs import ROOT
 
-MONITORING = ROOT / "k8s/monitoring"
-RULES = yaml.safe_load((MONITORING / "alerts.yaml").read_text())["spec"]
-ALERTS = {rule["alert"]: rule for group in RULES["groups"] for rule in group["rules"]}
-DASHBOARD = json.loads((MONITORING / "dashboard.json").read_text())
-QUERIES = [target["expr"] for panel in DASHBOARD["panels"] for target in panel["targets"]]
+QUERIES = [target["expr"] for target in TARGETS]
 AT = 'instance="worker-1",job="netclaim"'
 LAN = {"config": "all", "network": "lan"}
 
@@ -127,6 +124,28 @@ def test_queries_of_the_dashboard(tmp_path):
     places = [panel["gridPos"] for panel in DASHBOARD["panels"]]
     taken = [(x, y) for p in places for x in range(p["x"], p["x"] + p["w"]) for y in range(p["y"], p["y"] + p["h"])]
     assert len(taken) == len(set(taken)) and max(x for x, _ in taken) < 24, "panels overlap"
+
+
+def test_figures_of_the_networks(tmp_path):
+    """Two replicas of the operator report the same figures, which count once."""
+    series = {of_network("addresses", "free"): 7, of_network("addresses", "used"): 30, of_network("pods_waiting"): 2,
+              of_network("nodes", "selected"): 5, of_network("nodes", "offering"): 4}
+    ranks = {"Complete": 0, "InProgress": 1, "Stopped": 2, "Conflict": 2}  # they choose the colour
+    series |= {f'netclaim_operator_rollout{{instance="replica",config="{r}",reason="{r}"}}': 1 for r in ranks}
+    lan = 'config="all",network="lan"'
+    shown = {
+        "Free addresses": {f'{lan},family="ipv4"': 7},
+        "Pods that wait for an address": {lan: 2},
+        "Nodes that do not offer a network": {lan: 1},
+        "Nodes that offer each network": {lan: 4},
+        "Rollout": {f'config="{r}",reason="{r}"': rank for r, rank in ranks.items()},
+    }
+    panels = {panel["title"]: panel for panel in DASHBOARD["panels"]}
+    checks = [{"expr": panels[title]["targets"][0]["expr"], "eval_time": "1m",
+               "exp_samples": [{"labels": f"{{{labels}}}", "value": value} for labels, value in samples.items()]}
+              for title, samples in shown.items()]
+    both = {name.replace("replica", replica): f"{value}x2" for name, value in series.items() for replica in "ab"}
+    promtool(tmp_path, "test", "rules", "test.yaml", test={"tests": [case(both, []) | {"promql_expr_test": checks}]})
 
 
 def test_metrics_exist():
