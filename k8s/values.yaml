@@ -74,6 +74,27 @@ multusAnnotation:
   besideMultus: false # true while Multus is still installed: it then serves the pods that name a network that netclaim does not have
   networkStatus: true # with enabled: they get the annotation k8s.v1.cni.cncf.io/network-status; see docs/network-status.md
 
+# For the Prometheus Operator and Grafana; see docs/installation.md. The labels are for the selectors of your Prometheus, such as
+# {release: kube-prometheus-stack}, and for Grafana's sidecar.
+monitoring:
+  # Collects the metrics of the nodes and of the operator. On each node, kube-rbac-proxy admits only Prometheus.
+  podMonitor:
+    enabled: false
+    labels: {}
+    interval: "" # such as 30s; empty: that of Prometheus
+    proxyImage: "" # empty: the image in monitoring/podmonitor.yaml
+    proxyPort: 9110 # on the nodes
+  # a PrometheusRule
+  alerts:
+    enabled: false
+    labels: {}
+  # a ConfigMap with the label grafana_dashboard: "1"
+  dashboard:
+    enabled: false
+    labels: {}
+    annotations: {}
+    namespace: "" # empty: that of the pods
+
 # Gives netnsd the capability NET_RAW, with which a running pod's interface asks whether another host has its address. The default
 # is true. On OpenShift it is false, because the SCC must first allow that capability, as openshift.yaml does.
 probesFromPods:

@@ -64,8 +64,21 @@ spec:
         app.kubernetes.io/name: netclaim-metrics
         app.kubernetes.io/part-of: netclaim
     spec:
+      # the same nodes as in daemonset.yaml: a proxy without statd raises the alert NetclaimDown
+      nodeSelector:
+        kubernetes.io/os: linux
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+              - matchExpressions:
+                  - key: kubernetes.io/arch
+                    operator: In
+                    values:
+                      - amd64
+                      - arm64
       tolerations:
-        - operator: Exists # as netclaim's
+        - operator: Exists
       serviceAccountName: netclaim-metrics
       hostNetwork: true # to reach the loopback address of statd
       securityContext:
@@ -75,7 +88,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: kube-rbac-proxy
-          image: kube-rbac-proxy # replace it with the image in your registry
+          image: quay.io/brancz/kube-rbac-proxy:v0.22.1
           args:
             - --secure-listen-address=:9110
             - --upstream=http://127.0.0.1:9109/

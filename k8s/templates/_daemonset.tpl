@@ -22,11 +22,6 @@
 {{- end }}
 {{- end }}
 {{- $_ := set $pod "containers" $containers }}
-{{- range $name := list "nodeSelector" "tolerations" }}
-{{- if not (kindIs "invalid" (index $values $name)) }}
-{{- $_ := set $pod $name (get $values $name) }}
-{{- end }}
-{{- end }}
-{{- include "netclaim.pod" (dict "pod" $pod "values" $values) }}
+{{- include "netclaim.nodePod" (dict "pod" $pod "values" $values) }}
 {{- toYaml $object }}
 {{- end }}

@@ -21,6 +21,16 @@
 {{- end }}
 {{- end }}
 
+{{- /* The same for the pod of a DaemonSet, which also gets the values nodeSelector and tolerations. Prints nothing. */}}
+{{- define "netclaim.nodePod" }}
+{{- range $name := list "nodeSelector" "tolerations" }}
+{{- if not (kindIs "invalid" (index $.values $name)) }}
+{{- $_ := set $.pod $name (get $.values $name) }}
+{{- end }}
+{{- end }}
+{{- include "netclaim.pod" . }}
+{{- end }}
+
 {{- /* Applies the values resources and extraArgs to a container. Prints nothing. */}}
 {{- define "netclaim.container" }}
 {{- with get $.values.resources $.container.name }}

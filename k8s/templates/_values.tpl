@@ -8,7 +8,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
   "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
 {{- $_ := set $defaults "probesFromPods" (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
-{{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "resources" "extraArgs" }}
+{{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "monitoring" "resources" "extraArgs" }}
 {{- $_ := set $defaults . dict }}
 {{- end }}
 {{- range $name, $default := $defaults }}
@@ -19,6 +19,9 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- $_ := merge .Values.image (dict "repository" "localhost/netclaim" "pullPolicy" "IfNotPresent") }}
 {{- range list .Values.ipamCni .Values.ipamDhcp .Values.operator .Values.names .Values.multusAnnotation }}
 {{- $_ := set . "enabled" (.enabled | default false) }}
+{{- end }}
+{{- range list "podMonitor" "alerts" "dashboard" }}
+{{- $_ := set $.Values.monitoring . (get $.Values.monitoring . | default dict) }}
 {{- end }}
 {{- if kindIs "invalid" .Values.multusAnnotation.networkStatus }}
 {{- $_ := set .Values.multusAnnotation "networkStatus" true }}
@@ -84,4 +87,13 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{- /* Prints the address of statd's metrics: that of extraArgs, or else the one that monitoring/podmonitor.yaml expects. */}}
+{{- define "netclaim.metricsAddress" }}
+{{- $address := "127.0.0.1:9109" }}
+{{- range .Values.extraArgs.statd }}
+{{- if regexMatch "^--metrics-a[a-z]*=" . }}{{ $address = splitList "=" . | last }}{{ end }}
+{{- end }}
+{{- $address }}
 {{- end }}

@@ -16,6 +16,11 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 {{- $_ := set $needs "cni" (or $needs.cni (kindIs "map" .ipam)) }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (kindIs "map" .dhcp)) }}
 {{- end }}
+{{- if .Values.monitoring.podMonitor.enabled }}
+{{- $option := print "--metrics-address=" (include "netclaim.metricsAddress" .) }}
+{{- $options := .Values.extraArgs.statd | default list }}
+{{- $_ := set $values.extraArgs "statd" (ternary $options (append $options $option) (has $option $options)) }}
+{{- end }}
 {{- $cni := .Files.Get "ipam-cni.yaml" }}
 {{- range $default, $given := dict "/opt/cni/bin" .Values.ipamCni.binDir "/etc/cni/net.d" .Values.ipamCni.confDir }}
 {{- $cni = replace (print " path: " $default) (print " path: " ($given | default $default | quote)) $cni }}
