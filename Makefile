@@ -173,7 +173,7 @@ LAYERS_ipam-cni := wire parameters record base
 LAYERS_ipam-dhcp := wire parameters record base
 LAYERS_managers := manager netdev wire parameters record base
 $(foreach m,$(filter dmgr-%,$(DAEMONS)),$(eval LAYERS_$(m) := $(LAYERS_managers)))
-LAYERS_statctl := kube wire parameters record base
+LAYERS_statctl := kube netdev wire parameters record base
 LAYERS_netclaim-run := container netdev wire parameters record base
 
 # The parts of a directory are its subdirectories, the lowest last. A part uses only the parts after it, and the directory's own
@@ -181,13 +181,13 @@ LAYERS_netclaim-run := container netdev wire parameters record base
 PARTS_common/manager := checks link routing origin inventory node
 PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
-PARTS_statd := status reconfigure offer goals steps upkeep state_machine allocations node cluster store plan claims addresses slices tables config metrics
-PARTS_statctl := commands diagnosis check convert prediction output connection
+PARTS_statd := status reconfigure offer goals steps upkeep state_machine allocations node cluster store example plan claims addresses slices tables config metrics
+PARTS_statctl := commands summary proving planning diagnosis check convert prediction relay output connection
 PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 
 # the parts of statd that statctl links, too: it reads configurations and claims as statd does
-SHARED_statctl := plan claims addresses slices tables config
+SHARED_statctl := example plan claims addresses slices tables config
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)
 LIBS_record := $(call pc-libs,jansson $(MSGPACK))

@@ -318,6 +318,31 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 	return macvlan_restore(ctx, d, ret, err);
 }
 
+int child_check_example(
+	struct macvlan *m, struct manager_device *d, struct link_info *ret, struct err *err)
+{
+	cleanup_link_info struct link_info vlan = {0};
+	const bool was_changed = m->host.is_changed;
+	const struct child_state *s = d->state;
+	const int rc = choose(m, d, err);
+	bool is_lower = !child_is_on_vlan(s);
+
+	m->host.is_changed = was_changed;
+	if (rc < 0 || child_rdma_choose(m, d, err) < 0 || parent_open(m, s, ret, err) < 0)
+		return -1;
+	if (!is_lower &&
+		vlan_link_get(&m->host.nl, ret->ifindex, (int)s->vlan.v, &vlan, err) == 0 &&
+		!vlan_link_is_own(&vlan)) {
+		link_info_fini(ret);
+		*ret = vlan;
+		vlan = (struct link_info){0};
+		is_lower = true;
+	}
+	if (check_options(d->alloc->config, s, ret, err) < 0)
+		return -1;
+	return is_lower ? node_links_check(d->host, ret, s, err) : 0;
+}
+
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err)
 {
 	struct macvlan *m = ctx;

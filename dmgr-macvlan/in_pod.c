@@ -17,6 +17,7 @@
 #include "common/base/log.h"
 #include "common/manager/link_ethtool.h"
 #include "common/manager/link_made.h"
+#include "common/manager/link_stand_in.h"
 #include "common/manager/origin/link_restore.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/links/nl_child.h"
@@ -24,6 +25,7 @@
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/vlan_link.h"
 
 #define GROUP_ON_HOST 0x6e636c63 /* "nclc" */
 #define INDEX_STEP    10000      /* to another one, which no other child has as its first */
@@ -151,32 +153,40 @@ static void delete_in_pod(struct nl *pod, const struct manager_device *d, int if
 			"its link stays in the pod");
 }
 
-static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct link_info *ret, struct err *err)
+/* The caller sets the parent. */
+static struct new_child describe_child(const struct child_state *s, const char *if_name)
 {
 	static const uint16_t flags[] = {[IPVLAN_BRIDGE] = 0,
 		[IPVLAN_PRIVATE] = IPVLAN_F_PRIVATE,
 		[IPVLAN_VEPA] = IPVLAN_F_VEPA};
-	cleanup_link_info struct link_info parent = {0};
-	struct child *known = child_find(m, d->mark);
-	const struct child_state *s = d->state;
-	struct new_child child = {
+
+	return (struct new_child){
 		.kind = child_kind(s->type.v),
 		.name = if_name,
 		.mac = s->mac,
-		.netns_fd = ends->pod_netns_fd,
-		.ifindex = choose_index(ends, s),
+		.netns_fd = -1,
 		.mode = kernel_modes[s->mode.v],
 		.flags = flags[s->flag.v],
 		.vlan = (uint16_t)s->vlan.v,
 		.sources = &s->sources,
 	};
+}
+
+static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
+	const struct link_ends *ends, struct link_info *ret, struct err *err)
+{
+	cleanup_link_info struct link_info parent = {0};
+	struct child *known = child_find(m, d->mark);
+	const struct child_state *s = d->state;
+	struct new_child child = describe_child(s, if_name);
 	char port[IFNAMSIZ];
 
 	if (child_choose_parent(m, d, err) < 0 || lower_open(m, s, &parent, err) < 0 ||
 		node_links_check(&m->host, &parent, s, err) < 0)
 		return -1;
 	child.parent = parent.ifindex;
+	child.netns_fd = ends->pod_netns_fd;
+	child.ifindex = choose_index(ends, s);
 	known->fitted_mtu = known->parent_mtu = parent.numbers[LINK_MTU];
 	known->lowered_mtu = 0;
 	known->was_compared = true;
@@ -194,6 +204,36 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 		return 0;
 	delete_in_pod(ends->pod, d, child.ifindex);
 	return -1;
+}
+
+/* Creates the child on a veth instead of its parent. A VLAN interface beside it shows whether the kernel can make the one
+ * that the child would be on. */
+int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
+	const struct link_ends *ends, struct err *err)
+{
+	cleanup_link_info struct link_info lower = {0}, veth = {0};
+	const struct child_state *s = d->state;
+	struct child_state of_vlan = {
+		.type = {CHILD_VLAN, true}, .vlan = s->vlan, .parent = s->parent};
+	struct new_child child, vlan = describe_child(&of_vlan, "stand-in.vlan");
+
+	if (child_check_example(ctx, d, &lower, err) < 0 ||
+		link_stand_in_add(ends, s->type.v == CHILD_BRIDGE ? if_name : "stand-in",
+			lower.numbers[LINK_MTU], &veth, err) < 0)
+		return -1;
+	if (s->type.v == CHILD_BRIDGE)
+		return 0;
+	child = describe_child(s, if_name);
+	child.parent = vlan.parent = veth.ifindex;
+	if (child_is_on_vlan(s) && lower.vlan != s->vlan.v) {
+		if (nl_child_add(ends->pod, &vlan, err) < 0)
+			return explain(&of_vlan, err);
+		if (vlan_link_try(ends->pod, &veth, vlan.name, s->type.v, err) < 0)
+			return -1;
+	}
+	if (nl_link_set_up(ends->pod, veth.ifindex, true, err) < 0)
+		return -1;
+	return nl_child_add(ends->pod, &child, err) < 0 ? explain(s, err) : 0;
 }
 
 /* --- setting up --------------------------------------------------------------------------- */

@@ -26,7 +26,7 @@ static int configure(void *ctx, const void *config, struct err *err)
 {
 	struct macvlan *m = ctx;
 
-	if (macvlan_tidy(m, err) < 0)
+	if (!m->host.plans && macvlan_tidy(m, err) < 0)
 		return -1;
 	m->choices.n = 0;
 	rec_fini(manager_macvlan.config, &m->config);
@@ -76,8 +76,8 @@ static int discover(void *ctx, struct device_list *ret, struct err *err)
 	rc = parent_choices_update(m, ret, err);
 	if (rc < 0)
 		return -1;
-	again = host_access_converge(m, ret) || rc > 0;
-	if (vlan_links_tidy(m, &later) < 0) {
+	again = (!m->host.plans && host_access_converge(m, ret)) || rc > 0;
+	if (!m->host.plans && vlan_links_tidy(m, &later) < 0) {
 		manager_note(&m->host, ret, LOG_WARN, later.message);
 		again = true;
 	}
@@ -121,6 +121,7 @@ const struct manager_ops macvlan_ops = {
 	.free = macvlan_free,
 	.tidy = tidy,
 	.attach = macvlan_attach,
+	.stand_in = macvlan_stand_in,
 	.rdma = macvlan_rdma,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,

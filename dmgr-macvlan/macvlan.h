@@ -141,6 +141,12 @@ int lower_open(
 
 /* children.c */
 manager_device_op macvlan_restore, macvlan_setup;
+/* Chooses and checks as macvlan_setup() does, but creates no VLAN interface and does not keep the child. Children of other
+ * claims do not count. *ret is the link that the child would be on, or the parent if the manager would create that link. */
+int child_check_example(
+	struct macvlan *m, struct manager_device *d, struct link_info *ret, struct err *err);
+int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
+	const struct link_ends *ends, struct err *err);
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 /* For a child whose link is to be made: sets its parent to the present one of its group. */
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);

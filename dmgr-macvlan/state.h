@@ -5,8 +5,6 @@
 
 #include "dmgr-macvlan/type.h"
 
-#define CAPACITY_INTERFACES "interfaces"
-
 int child_state_check(const void *state, const char *device, struct err *err);
 
 /* "eth0.3". A long name of the family loses its beginning. The caller frees it. */

@@ -205,6 +205,16 @@ static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 	return link->up || !parent->up ? 0 : nl_link_set_up(host, link->ifindex, true, err);
 }
 
+int vlan_link_try(struct nl *nl, const struct link_info *parent, const char *name,
+	enum child_type type, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+
+	return nl_link_get(nl, name, &link, err) < 0
+		       ? -1
+		       : complete_vlan_link(nl, parent, &link, type, err);
+}
+
 int vlan_link_open(struct macvlan *m, const struct link_info *parent,
 	const struct child_state *s, struct link_info *ret, struct err *err)
 {

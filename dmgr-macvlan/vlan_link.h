@@ -23,3 +23,7 @@ int vlan_link_open(struct macvlan *m, const struct link_info *parent,
 
 /* Deletes the manager's interfaces that no prepared child needs, and brings up the others. */
 int vlan_links_tidy(struct macvlan *m, struct err *err);
+
+/* Gives a VLAN interface in another namespace the settings and filters of the manager's own, to see whether the kernel has them. */
+int vlan_link_try(struct nl *nl, const struct link_info *parent, const char *name,
+	enum child_type type, struct err *err);

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/manager/link_stand_in.h"
 #include "common/netdev/links/link_reports.h"
 #include "dmgr-sriov/handover/handover.h"
 #include "dmgr-sriov/handover/verify.h"
@@ -129,6 +130,24 @@ static bool uplink(void *ctx, const struct manager_device *d, char out[static IF
 	return *out != '\0';
 }
 
+/* A veth shows nothing of the adapter's driver, and has another kind of address than InfiniBand. */
+static int stand_in(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err)
+{
+	const struct rec_int mtu = config_interface(d->alloc->config)->mtu;
+	cleanup_link_info struct link_info link = {0}, veth = {0};
+	const struct vf_state *state = d->state;
+	struct sriov *s = ctx;
+
+	if (!state->kernel_if_name || nl_link_get(&s->host.nl, state->kernel_if_name, &link, err) < 0)
+		link.numbers[LINK_MTU] = ETH_DATA_LEN; /* a pod has it */
+	if (link.max_mtu && mtu.v > link.max_mtu)
+		return err_set(err, ERR_INVALID, "interface.mtu: %d is more than the %u that the driver of %s allows", (int)mtu.v,
+			link.max_mtu, link.name);
+	if (d->alloc->device->infiniband.v)
+		return 1;
+	return link_stand_in_add(ends, if_name, link.numbers[LINK_MTU], &veth, err);
+}
+
 const struct manager_ops sriov_ops = {
 	.type = &manager_sriov,
 	.reads_sysfs = true,
@@ -147,6 +166,7 @@ const struct manager_ops sriov_ops = {
 	.recover = sriov_recover,
 	.free = sriov_free,
 	.attach = sriov_attach,
+	.stand_in = stand_in,
 	.rdma = sriov_rdma,
 	.detach = sriov_detach,
 	.reclaim = sriov_reclaim,

@@ -8,14 +8,19 @@
 #include "common/base/util.h"
 #include "statctl/commands/commands.h"
 #include "statctl/commands/methods.h"
+#include "statctl/relay/own_pods.h"
 #include "statd/config/config.h"
+
+#define DEFAULT_SAMPLE 4
 
 struct statctl_options {
 	const char *runtime_dir;
 	const char *output; /* NULL: not specified */
 	const char *sort, *pod, *pool, *manager;
 	const char *driver; /* NULL: not specified */
-	int64_t wait_s;
+	const char *node, *sysfs_root;
+	int64_t wait_s, sample;
+	bool cluster;
 	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict, from_stdin;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
@@ -55,6 +60,10 @@ static const struct cli_option options_table[] = {
 		.max = 86400},
 	{OPTION(0, "or-unconfigured", or_unconfigured, CLI_FLAG, NULL,
 		"a node without a configuration ends the wait, too")},
+	{OPTION(0, "cluster", cluster, CLI_FLAG, NULL, "work on a cluster, through the kubectl plugin that has started statctl")},
+	{OPTION(0, "node", node, CLI_TEXT, "NODE", "with --cluster: the node to plan for, to test on, or to report on")},
+	{OPTION(0, "sample", sample, CLI_UINT, "NODES", "on how many nodes test tries each network, by default 4"), .max = MAX_OWN_PODS},
+	{OPTION(0, "sysfs-root", sysfs_root, CLI_PATH, "DIR", "where plan finds the host's sysfs")},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},
 	{OPTION(0, "pod-resources", multus.pod_resources, CLI_PATH, "FILE",
@@ -134,6 +143,10 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.from_stdin = o->from_stdin,
 		.watch = o->watch,
 		.reconnect = o->reconnect,
+		.cluster = o->cluster,
+		.node = o->node,
+		.sysfs_root = o->sysfs_root,
+		.sample = o->sample ? o->sample : DEFAULT_SAMPLE,
 		.multus = &o->multus,
 		.isolates_namespaces = o->isolates_namespaces,
 	};
@@ -168,14 +181,18 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"policy", o->policy, OPTION_CHECK},
 		{"expand", o->expand, OPTION_CHECK},
 		{"strict", o->strict, OPTION_CHECK},
-		{"from-stdin", o->from_stdin, OPTION_CHECK | OPTION_CONVERT},
+		{"from-stdin", o->from_stdin, OPTION_CHECK | OPTION_CONVERT | OPTION_PLAN},
+		{"cluster", o->cluster, OPTION_CLUSTER},
+		{"node", o->node != NULL, OPTION_CLUSTER},
+		{"sample", o->sample > 0, OPTION_TEST},
+		{"sysfs-root", o->sysfs_root != NULL, OPTION_PLAN},
 		{"watch", o->watch, OPTION_WATCH},
 		{"reconnect", o->reconnect, OPTION_RECONNECT},
 		{"nad", o->multus.definitions.n > 0, OPTION_MULTUS},
 		{"slice", o->multus.slices.n > 0, OPTION_MULTUS},
 		{"pod-resources", o->multus.pod_resources != NULL, OPTION_MULTUS},
 		{"checkpoint", o->multus.checkpoint != NULL, OPTION_MULTUS},
-		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK | OPTION_CONVERT},
+		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK | OPTION_CONVERT | OPTION_TEST},
 		{"namespace-isolation", o->isolates_namespaces, OPTION_CONVERT},
 		{"kubeconfig", o->multus.kubeconfig != NULL, OPTION_MULTUS},
 		{"generation", o->multus.release != NULL, OPTION_MULTUS},

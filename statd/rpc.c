@@ -11,6 +11,7 @@
 #include "common/base/log.h"
 #include "statd/allocations/addresses.h"
 #include "statd/goals/handover.h"
+#include "statd/offer/examples.h"
 #include "statd/status/diagnosis.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/goals/requests.h"
@@ -132,6 +133,8 @@ static void serve_manager_hello(
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
 			handover_start(s, role);
+		} else if (role == PEER_NETNSD) {
+			examples_update(s);
 		} else if (role == PEER_IPAM_CNI) {
 			addresses_keep(s);
 			addresses_check_plugins(s);
@@ -173,6 +176,7 @@ static void serve_manager_devices(
 		"inventory published");
 	s->life->check_ready(s);
 	db_commit(s->tables.db);
+	examples_update(s);
 	rpc_reply(call, &none, NULL);
 	retries_wake(&s->goals.retries, WAKE_PEER);
 }

@@ -16,6 +16,7 @@
 #include "common/base/log.h"
 #include "common/wire/process.h"
 #include "statd/goals/audit.h"
+#include "statd/offer/examples.h"
 #include "statd/upkeep/inspection.h"
 #include "statd/allocations/restore.h"
 #include "statd/goals/run.h"
@@ -66,6 +67,7 @@ static void on_devices_changed(void *ctx)
 	health_tell(ctx);
 	inspection_see_carriers(ctx);
 	empty_pools_update(ctx);
+	examples_update(ctx);
 }
 
 static void on_limited(void *ctx)
@@ -92,6 +94,7 @@ static void check_ready(struct statd *s)
 	rpc_notify(peer_conn(&s->peers, PEER_NRIHOOKD), API_FRONT_READY, &none);
 	rpc_notify(peer_conn(&s->peers, PEER_IPAM_DHCP), API_FRONT_READY, &none);
 	offer_update(s);
+	examples_update(s);
 	outside_limits_report(s);
 	settle_descriptions(s);
 	run_adopt(s);
@@ -343,6 +346,7 @@ static void close_all(struct statd *s)
 	table_unwatch(s->watches[0]);
 	table_unwatch(s->watches[1]);
 	traffic_close(s);
+	examples_close(s);
 	for (int i = 0; i < SOCKET_MAX; i++) {
 		rpc_server_free(take_ptr(s->servers[i]));
 		close_fd(&s->socket_fds[i]);

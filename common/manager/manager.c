@@ -403,6 +403,7 @@ static int on_hello(void *ctx, const void *result, struct err *err)
 	struct manager *m = ctx;
 
 	m->host->records = hello->records.v;
+	m->host->plans = m->host->nl.is_read_only = hello->plans.v;
 	free(m->host->record);
 	m->host->record = packed_copy(hello->record);
 	/* 1: what follows may fail */

@@ -41,6 +41,7 @@ struct manager_host {
 	bool offers_physical;      /* a pool offers physical functions */
 	bool binds;                /* a pool lets functions be bound to another driver, or anew for a GUID */
 	bool repeats;              /* statd knows MANAGER_UNFINISHED; that of release 0.2.0 does not */
+	bool plans;                /* it serves `statctl plan`, and changes nothing on the host */
 	bool records;              /* statd has manager.record; older ones do not */
 	struct packed *record;     /* as statd has it; NULL: none */
 	struct packed *new_record; /* of MANAGER_RECORD_FIRST; NULL: none */
@@ -141,6 +142,10 @@ struct manager_ops {
 	int (*attach)(void *ctx, struct manager_device *d, const struct device_attach *a,
 		const struct link_ends *ends, struct device_attach_result *ret,
 		struct err *err);
+	/* NULL if no network has such devices. Refuses what setup() and attach() would refuse on the host, but changes nothing
+	 * there. Then creates a link like the device's in the empty namespace of ends->pod: link_stand_in.h. Returns 1 if no link
+	 * can stand in for it. */
+	int (*stand_in)(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err);
 	/* NULL if no device has an RDMA device. Gives it to the pod; pod is an RDMA socket there. Returns the
 	 * prepared device. Can be repeated. */
 	int (*rdma)(void *ctx, struct manager_device *d, const struct device_rdma *request,

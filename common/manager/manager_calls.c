@@ -4,6 +4,7 @@
  * the table at the end, which serve() runs.
  */
 #include "common/manager/link_view.h"
+#include "common/manager/link_stand_in.h"
 #include "common/manager/manager_internal.h"
 
 #include <linux/netlink.h>
@@ -376,6 +377,23 @@ static int serve_attach(struct manager *m, const void *request, int *fds, void *
 	return rc == 0 && attach_mode(a) == ATTACH_UPDATE && !a->change ? 1 : rc;
 }
 
+static int serve_try(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+{
+	const struct device_attach *a = request;
+	struct device_try_result *r = result;
+	cleanup_moving struct moving mv = {0};
+	int rc = 0;
+
+	if (!m->ops->stand_in)
+		return 0;
+	if (moving_init(m, a, fds, &mv, err) < 0)
+		return -1;
+	if (attach_mode(a) == ATTACH_ENTER)
+		rc = check_offered(m, a->allocation, false, err) < 0 ? -1 : m->ops->stand_in(m->ctx, &mv.device, a->if_name, &mv.ends, err);
+	r->has_link = (struct rec_bool){rc == 0, true};
+	return rc != 0 ? MIN(rc, 0) : link_stand_in_set_up(&mv.ends, mv.device.mark, a, err);
+}
+
 /* fds: the pod's namespace, and an RDMA socket inside it. */
 static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
@@ -545,6 +563,7 @@ static const struct {
 	[API_DEVICE_INSPECT] = {serve_inspect, {NULL}},
 	[API_DEVICE_AUDIT] = {serve_audit, {NULL}},
 	[API_DEVICE_COUNT] = {serve_count, {NULL}},
+	[API_DEVICE_TRY] = {serve_try, {NULL}},
 };
 
 /* What a line of the log says of a call. The line is written after the answer, which lets go of the
@@ -638,4 +657,5 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_INSPECT, serve},
 	{API_DEVICE_AUDIT, serve},
 	{API_DEVICE_COUNT, serve},
+	{API_DEVICE_TRY, serve},
 };

@@ -48,3 +48,9 @@ static inline const json_t *json_find_by(
 			return element;
 	return NULL;
 }
+
+/* A member two levels down, or NULL. */
+static inline json_t *json_at(const json_t *object, const char *outer, const char *inner)
+{
+	return json_object_get(json_object_get(object, outer), inner);
+}

@@ -80,6 +80,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"returns the devices in the kernel that have the mark of a claim which is not in the list"},
 	[API_DEVICE_COUNT] = {"device.count", "statd", "manager", &rec_device_count, &rec_device_count_result,
 		2000, 0, 0, true, "returns the counters of links in pods, or of ports; changes nothing in the kernel"},
+	[API_DEVICE_TRY] = {"device.try", "statd", "manager", &rec_device_attach, &rec_device_try_result, 10000, 2, 0, true,
+		"checks an allocation against the host, and sets up a stand-in for its link; receives an empty network namespace and a rtnetlink socket of it"},
 	[API_NETNS_SOCKET] = {"netns.socket", "statd", "netnsd", &rec_netns_socket, &rec_empty,
 		1500, 1, 1, true, "opens a socket in the received network namespace and returns it"},
 	[API_NETNS_CREATE] = {"netns.create", "statd", "netnsd", &rec_empty, &rec_empty, 10000, 0, 1, true,

@@ -44,6 +44,7 @@ enum api_method {
 	API_DEVICE_INSPECT,
 	API_DEVICE_AUDIT,
 	API_DEVICE_COUNT,
+	API_DEVICE_TRY,
 	/* statd -> netnsd */
 	API_NETNS_SOCKET,
 	API_NETNS_CREATE,

@@ -38,7 +38,7 @@ int check_ip_span(const char *text, struct err *err);
 /* api_manager.c */
 extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
 	rec_manager_record, rec_alloc_list, rec_restore_result, rec_device_result,
-	rec_device_free_result, rec_name_list, rec_name_list_result, rec_device_appeared,
+	rec_device_free_result, rec_device_try_result, rec_name_list, rec_name_list_result, rec_device_appeared,
 	rec_device_probe, rec_device_probe_result, rec_device_attach, rec_device_attach_result,
 	rec_device_rdma, rec_device_verdict, rec_device_reclaim_result, rec_device_audit,
 	rec_device_audit_result, rec_device_survey, rec_device_survey_result, rec_device_ask,

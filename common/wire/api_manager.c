@@ -14,6 +14,7 @@ const char *const ability_names[] = {
 	[ABILITY_ANSWERS] = "answers",
 	[ABILITY_INSPECT] = "inspect",
 	[ABILITY_NETKIT] = "netkit",
+	[ABILITY_TRY] = "try",
 	NULL,
 };
 
@@ -42,7 +43,9 @@ RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NU
 	REC_BOOL(struct manager_hello_result, records, "records", REC_OPTIONAL,
 		"whether statd has manager.record"),
 	REC_PACKED(struct manager_hello_result, record, "record", REC_OPTIONAL,
-		"what the manager has recorded in this boot; only in the answer to the hello"));
+		"what the manager has recorded in this boot; only in the answer to the hello"),
+	REC_BOOL(struct manager_hello_result, plans, "plans", REC_OPTIONAL,
+		"whether the configuration is only planned: the manager then changes nothing on the host"));
 
 RECORD(rec_manager_record, struct manager_record, "record", NULL,
 	"what a manager has to undo when its configuration ends",
@@ -103,6 +106,10 @@ RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
 	"answer to free",
 	REC_STR(struct device_free_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR,
 		NULL, "what it waits for: repeat the call"));
+
+RECORD(rec_device_try_result, struct device_try_result, "tried device", NULL, "answer to try",
+	REC_BOOL(struct device_try_result, has_link, "hasLink", REC_OPTIONAL,
+		"whether the namespace has a stand-in for the device's link"));
 
 RECORD(rec_name_list, struct name_list, "names", NULL, "names to be checked in a namespace",
 	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,

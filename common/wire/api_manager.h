@@ -17,6 +17,7 @@ enum ability {
 	ABILITY_ANSWERS,
 	ABILITY_INSPECT,
 	ABILITY_NETKIT,
+	ABILITY_TRY,
 	ABILITY_MAX
 };
 extern const char *const ability_names[];
@@ -38,6 +39,8 @@ struct manager_hello_result {
 	struct rec_bool repeats;     /* statd repeats a call whose answer is unfinished */
 	struct rec_bool records;     /* statd has manager.record */
 	const struct packed *record; /* the last one; only in the answer to the hello */
+	/* The peer is `statctl plan`, and another manager may be at work on this node. The manager must change nothing on the host. */
+	struct rec_bool plans;
 };
 struct manager_record {
 	const struct packed *record; /* NULL: nothing is left to undo */
@@ -169,6 +172,12 @@ struct device_attach_result {
 	char *outdated; /* why a link that was there lacks a part of the change; NULL: it has all */
 	struct device_probe_result *probed;
 	struct udp_answers *answers; /* NULL: unchanged */
+};
+
+/* Try: takes the requests of an attach, for a device of the inventory that is not set up. */
+struct device_try_result {
+	struct rec_bool
+		has_link; /* the namespace has a stand-in now, under the name of the request */
 };
 
 /* The RDMA device of an attached link follows it. */

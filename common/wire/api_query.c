@@ -139,7 +139,15 @@ RECORD(rec_pool_status, struct pool_status, "pool", NULL, "one configured pool",
 		"set if it takes no device of the node"),
 	REC_INGRESS(struct pool_status, "as configured"),
 	REC_EGRESS(struct pool_status, "as configured"),
-	REC_BOOL(struct pool_status, anti_spoofing, "antiSpoofing", REC_OPTIONAL, "as configured"));
+	REC_BOOL(struct pool_status, anti_spoofing, "antiSpoofing", REC_OPTIONAL, "as configured"),
+	REC_PACKED(struct pool_status, network, "network", REC_OPTIONAL,
+		"the network that it stands for, with a hash in place of the settings of an IPAM plugin"),
+	REC_STR(struct pool_status, why_unavailable, "whyUnavailable", REC_OPTIONAL, 0, NULL,
+		"set if no pod of that network could start on this node"),
+	REC_INT(struct pool_status, free_devices, "freeDevices", REC_OPTIONAL, 0, INT64_MAX,
+		"how many more pods could get an interface of that network on this node"),
+	REC_INT(struct pool_status, free_addresses, "freeAddresses", REC_OPTIONAL, 0, INT64_MAX,
+		"of that network's ranges on this node, in the family that has fewest"));
 
 RECORD(rec_pools_result, struct pools_result, "pools", NULL, "the configured pools",
 	REC_RECS(struct pools_result, pools, "pools", REC_ALWAYS, 0, struct pool_status,

@@ -114,6 +114,12 @@ struct pool_status {
 	const char *why_empty;
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing;
+	/* only if it stands for a network */
+	struct packed *network; /* network_settings() */
+	char *why_unavailable;
+	struct rec_int free_devices; /* or shares of a shared one */
+	struct rec_int
+		free_addresses; /* of the family that has fewest; unset: it has no ranges */
 };
 extern const struct rec_desc rec_pool_status;
 struct pools_result {

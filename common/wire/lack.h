@@ -5,6 +5,9 @@
 
 #include "common/record/rec.h"
 
+/* The code of a lack that a manager reports only while it plans: with this configuration it would supply what is missing. */
+#define LACK_PLANNED "planned"
+
 struct lack {
 	char *code; /* what is wrong, such as "no-parent"; NULL: a daemon of release 0.5.0 has sent only the text */
 	char *entry; /* of the manager's section, by its group, interface name or pattern; NULL: none */

@@ -51,6 +51,8 @@ struct candidate {
 #define ATTRIBUTE_IPVLAN_MODE "ipvlanMode"
 /* The capacity of a shared device that limits what a share sends, in bits per second. */
 #define CAPACITY_BANDWIDTH "bandwidth"
+/* The capacity of a shared device of which each share takes one. */
+#define CAPACITY_INTERFACES "interfaces"
 
 #define FIT_INCOMPLETE 1 /* a parameter is missing, and err names it */
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/wire/statd_client.h"
 
+#include <signal.h>
 #include <unistd.h>
 
 #include "common/base/daemon.h"
@@ -122,8 +123,10 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 	}
 	if (r == 0)
 		statd_client_succeeded(c);
-	if (!c->role->is_front)
+	if (!c->role->is_front) {
+		c->serves_plan = ((const struct manager_hello_result *)result)->plans.v;
 		return;
+	}
 	show_told(c);
 	if (settings->ready.v)
 		become_ready(c);
@@ -165,7 +168,9 @@ static void on_close(void *ctx, struct rpc_conn *conn UNUSED, const char *reason
 {
 	struct statd_client *c = ctx;
 
-	if (c->state >= STATD_KNOWN)
+	if (c->serves_plan)
+		(void)raise(SIGTERM);
+	else if (c->state >= STATD_KNOWN)
 		LOG(WARN, FIELDS(F("err", reason)), "lost statd; reconnecting");
 	if (c->state == STATD_READY)
 		c->lost_ms = now_ms();

@@ -87,6 +87,7 @@ struct statd_client {
 	struct rpc_listen listen;
 	struct rpc_client *client;
 	uv_timer_t retry;
+	bool serves_plan; /* its peer is `statctl plan`, so the process ends with the connection */
 	uint64_t pause_ms;
 	char *reported, *detail;
 };

@@ -16,6 +16,11 @@ static void bring_up(
 
 	if (link->up || link_is_marked(link))
 		return;
+	if (s->host.plans) {
+		(void)lacks_add(notes, LACK_PLANNED, entry, link->name,
+			"%s would be brought up", link->name);
+		return;
+	}
 	if (nl_link_set_up(&s->host.nl, link->ifindex, true, &err) == 0) {
 		LOG(INFO, FIELDS(F("port", link->name)),
 			"the port was down, and was brought up");
@@ -50,7 +55,8 @@ static void add_port(struct sriov *s, const struct sriov_iface *iface,
 	struct provision_iface port = {.if_name = iface->if_name,
 		.entry = iface->if_name,
 		.count = (unsigned)iface->vf_count.v,
-		.any_count = iface->any_count.v};
+		.any_count = iface->any_count.v,
+		.is_planned = s->host.plans};
 	struct provision_iface *earlier =
 		link->ifindex ? LIST_FIND(to, link, link->name) : NULL;
 

@@ -246,6 +246,11 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	}
 	if (iface->count == 0)
 		return true;
+	if (iface->is_planned) {
+		(void)lacks_add(notes, LACK_PLANNED, iface->entry, iface->if_name, "%u VFs would be created on %s",
+			MIN(iface->count, pf.total_vfs), name);
+		return true;
+	}
 	if (ask(p, pf.addr, MIN(iface->count, pf.total_vfs), wait_ms, &err) < 0) {
 		note(p, notes, level_of(&err), iface, "vfs-not-created", err.message);
 		return false;

@@ -20,6 +20,7 @@ struct provision_iface {
 	char link[IFNAMSIZ]; /* the link's own name if if_name is an alternative one; "": the same */
 	bool any_count;      /* another number of functions is no lack */
 	const char *entry;   /* ifName as configured, also if that is a pattern or an address */
+	bool is_planned;     /* the functions are not created, and a note says so */
 };
 
 struct privileges;

@@ -29,7 +29,6 @@
 #define NODE_CONFIGS   "ciliumnetworkdrivernodeconfigs"
 #define CLUSTER_CONFIGS "ciliumnetworkdriverclusterconfigs"
 
-#define CONDITION_ROLLOUT "RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
 #define UNTIL_FIELDS_RETURN "Until the fields are back, the operator changes nothing, and no node gets more addresses"
 
 enum source {

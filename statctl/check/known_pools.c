@@ -9,8 +9,7 @@
 
 #include "common/record/json_member.h"
 #include "common/record/spelling.h"
-#include "statd/addresses/claim_addresses.h"
-#include "statd/plan/claim_identity.h"
+#include "statd/example/example_claim.h"
 
 #define SPACE " \t\r\n"
 
@@ -127,109 +126,23 @@ char *pool_why_empty(const struct node_config *config, const struct examples *ex
 
 /* --- a claim without parameters ----------------------------------------------------------- */
 
-/* The addresses of a plugin or a DHCP server are not known. A pool without a free one is no mistake. */
-static int try_addresses(const struct address_pool_list *pools, const struct tables *tables,
-	const struct plan *plan, struct err *err)
-{
-	struct device_config *config = &plan->items[0].config;
-	const struct interface_options *options = config_interface(config);
-	const struct address_pool *pool =
-		options->address_pool ? address_pool_find(pools, options->address_pool) : NULL;
-	cleanup_strlist struct strlist given = {0};
-	struct address_use use = {
-		.owner = plan_address_owner(plan, plan->items, false), .given = &given};
-	cleanup_free char *namespace = NULL, *pod = NULL;
-	struct address_turns turns = {0};
-	int rc;
-
-	/* the pool may have addresses only for the pods of a StatefulSet */
-	for (size_t i = 0; pool && !pod && i < pool->ranges.n; i++) {
-		const char *set = pool->ranges.v[i].stateful_set;
-
-		if (set) {
-			namespace = xmemdup0(set, strcspn(set, "/"));
-			use.owner.namespace = namespace;
-			use.owner.pod_name = pod = xasprintf("%s-0", strchr(set, '/') + 1);
-		}
-	}
-	rc = claim_take_addresses(pools, tables, &use, &turns, config, err);
-	address_turns_fini(&turns);
-	if (rc < 0)
-		return err->kind == ERR_BUSY ? 0 : -1;
-	if ((pool && pool->ranges.n == 0) || options->addressing.v == ADDRESSING_DHCP ||
-		options->addresses.n == 0)
-		return 0;
-	return config_check_reachable(config, err);
-}
-
-/* Makes the plan of a node that has only this pool and this device, or two such devices for a bond. */
-static int try_claim(const struct node_config_spec *spec, const struct pool *pool,
-	const struct example *example, char *namespace, struct err *err)
-{
-	char name[] = "example";
-	struct pool taking_all = *pool;
-	const struct plan_rules rules = {.driver_name = name,
-		.cluster_id = name,
-		.is_example = true,
-		.pools = &(struct pool_list){.pools = {&taking_all, 1}}};
-	json_auto_t *results = json_array();
-	const struct claim claim = {.metadata = &(struct claim_metadata){.name = name,
-					    .namespace = namespace,
-					    .uid = name},
-		.status = &(struct claim_status){
-			.allocation = &(struct claim_allocation){&(
-				struct claim_allocation_devices){results, NULL}},
-			.reserved_for = {
-				&(struct claim_consumer){.name = name, .uid = name}, 1}}};
-	struct tables tables;
-	struct plan plan;
-	int rc;
-
-	taking_all.filter = &(struct pool_filter){0};
-	tables_init(&tables);
-	for (int i = 0; i < (pool->parameters->bond ? 2 : 1); i++) {
-		struct device_row row = {.name = xasprintf("example-%d", i),
-			.manager = xstrdup(example->manager->name),
-			.device = xcalloc(1, sizeof(*row.device))};
-
-		rec_copy(&rec_device, row.device, &example->device);
-		row.device->allow_multiple.v = false; /* a share has the same parameters */
-		(void)json_array_append_new(
-			results, json_pack("{ss ss ss ss}", "request", name, "driver", name,
-					 "pool", name, "device", row.name));
-		(void)table_insert(tables.devices, &row, err);
-	}
-	rc = plan_make(&tables, &rules, &claim, name, &plan, err) < 0
-		     ? -1
-		     : try_addresses(&spec->address_pools, &tables, &plan, err);
-	plan_fini(&plan);
-	tables_fini(&tables);
-	return rc;
-}
-
-/* One device and one entry of the limits are enough: some tenants may be meant to set their own VLAN or addresses. */
 char *pool_why_refusing(const struct node_config *config, const struct examples *examples,
 	const struct pool *pool)
 {
 	cleanup_free char *first = NULL;
-	char any[] = "*";
 	struct err err;
 
 	LIST_FOR_EACH (const struct example, example, examples) {
+		const struct example_claim claim = {
+			&config->spec, pool, example->manager, &example->device, false};
+
 		if (!pool->parameters ||
 			!pool_match_example(pool, example->manager, &example->device))
 			continue;
-		for (size_t i = 0; i < MAX(pool->limits.n, 1u); i++) {
-			const bool has_name =
-				pool->limits.n > 0 && pool->limits.v[i].namespaces.n > 0;
-
-			if (try_claim(&config->spec, pool, example,
-				    has_name ? pool->limits.v[i].namespaces.v[0] : any,
-				    &err) == 0)
-				return NULL;
-			if (!first)
-				first = xstrdup(err.message);
-		}
+		if (example_claim_plan(&claim, NULL, &err) == 0)
+			return NULL;
+		if (!first)
+			first = xstrdup(err.message);
 	}
 	return take_ptr(first);
 }

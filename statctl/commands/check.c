@@ -24,6 +24,7 @@
 #include "statctl/check/policy.h"
 #include "statctl/check/route_warnings.h"
 #include "statctl/check/words.h"
+#include "statctl/planning/cluster_plan.h"
 #include "statd/claims/claim_form.h"
 #include "statd/plan/examine.h"
 
@@ -36,6 +37,8 @@ struct node_ranges {
 
 struct checking {
 	const struct request *request;
+	struct planned_config *planned; /* receives the first configuration, for `plan`; NULL for `check` */
+	size_t n_configs;
 	struct manifest *files;
 	size_t n_files;
 	json_t *classes; /* all DeviceClasses, by name */
@@ -170,6 +173,8 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
 	of_node = node_of(o, doc);
+	if (of_node && c->planned && c->n_configs++ == 0)
+		*c->planned = (struct planned_config){json_deep_copy(doc_root(doc)), json_deep_copy(of_node)};
 	if (has_node_groups(o, of_node))
 		add_node_groups(c, o, doc, of_node);
 	else if (of_node && add_node_config(c, of_node) && c->request->expand)
@@ -258,7 +263,7 @@ static void describe(const struct examined_request *r, struct buf *out)
 /* Whether objects are printed instead of a report. */
 static bool prints_objects(const struct checking *c)
 {
-	return c->request->policy || c->request->expand;
+	return c->request->policy || c->request->expand || c->planned;
 }
 
 static json_t *encode_requests(const struct examined *e)
@@ -665,7 +670,7 @@ static void print(struct checking *c)
 		print_result(c);
 	else if (is_sound && c->request->expand)
 		print_expansion(c);
-	else if (is_sound)
+	else if (is_sound && c->request->policy)
 		print_policy(c);
 	output_flush();
 	for (size_t i = 0; i < c->pools.unknown.n; i++)
@@ -679,19 +684,11 @@ static void print(struct checking *c)
 		cli_print_error("%s", c->mistakes.v[i]);
 }
 
-int run_check(struct statctl *s UNUSED, const struct request *request, struct err *err)
+static int check_files(const struct request *request, struct planned_config *planned)
 {
-	struct checking c = {.request = request};
+	struct checking c = {.request = request, .planned = planned};
 	int status;
 
-	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID, "check needs a file, or - for standard input");
-		return RUN_USAGE;
-	}
-	if (request->policy && request->expand) {
-		(void)err_set(err, ERR_INVALID, "--policy and --expand exclude each other");
-		return RUN_USAGE;
-	}
 	known_pools_init(&c.pools);
 	c.of_networks = json_object();
 	c.expanded = json_array();
@@ -709,7 +706,10 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 	print(&c);
 	c.is_refused |= request->strict && c.has_warned;
 	status = c.is_unreadable ? EXIT_USAGE : c.is_refused || c.mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-	if (status == EXIT_SUCCESS && c.n_objects == 0) {
+	if (status == EXIT_SUCCESS && planned && c.n_configs != 1) {
+		cli_print_error("statctl: %s has %zu configurations, and plan needs one: values of the chart with networks, a ClusterConfig or a NodeConfig", request->operands[0], c.n_configs);
+		status = EXIT_USAGE;
+	} else if (status == EXIT_SUCCESS && c.n_objects == 0) {
 		fputs("statctl: the files have no object that netclaim reads\n", stderr);
 		status = EXIT_USAGE;
 	}
@@ -735,4 +735,22 @@ int run_check(struct statctl *s UNUSED, const struct request *request, struct er
 		manifest_fini(&c.files[i]);
 	free(c.files);
 	return status;
+}
+
+int check_planned_config(const struct request *request, struct planned_config *ret)
+{
+	return check_files(request, ret);
+}
+
+int run_check(struct statctl *s UNUSED, const struct request *request, struct err *err)
+{
+	if (!request->operands[0]) {
+		(void)err_set(err, ERR_INVALID, "check needs a file, or - for standard input");
+		return RUN_USAGE;
+	}
+	if (request->policy && request->expand) {
+		(void)err_set(err, ERR_INVALID, "--policy and --expand exclude each other");
+		return RUN_USAGE;
+	}
+	return check_files(request, NULL);
 }

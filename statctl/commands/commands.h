@@ -37,6 +37,9 @@ struct request {
 	bool expand; /* check prints configurations without their shorthand */
 	bool from_stdin; /* the operands only name the files that standard input has */
 	bool strict; /* check fails for a warning, too */
+	bool cluster; /* `kubectl netclaim` runs statctl, and serves its requests: relay.h */
+	const char *node, *sysfs_root; /* NULL: not specified */
+	int64_t sample;                /* nodes on which a network is tested */
 	const struct multus_options *multus;
 	bool isolates_namespaces; /* convert limits a network to the namespaces of its definitions */
 };
@@ -58,6 +61,9 @@ enum command_option {
 	OPTION_CHECK = 1 << 7,
 	OPTION_STATUS = 1 << 8,
 	OPTION_CONVERT = 1 << 9,
+	OPTION_CLUSTER = 1 << 10,
+	OPTION_PLAN = 1 << 11,
+	OPTION_TEST = 1 << 12,
 };
 
 /* Bits of enum output_format for what prints a line for each change. */
@@ -81,8 +87,14 @@ void commands_with(unsigned options, struct buf *out);
 void commands_help(struct buf *out);
 
 command_run run_traffic, run_convert, run_diagnose;
+command_run run_plan, run_test, run_summary, run_report, run_agent;
 command_run run_status, run_devices, run_allocations, run_monitors, run_pools, run_watch, run_statedb,
 	run_settle, run_explain, run_topology, run_multus, run_check, run_schema, run_version;
+
+/* Checks the file of the request as `check` does, and prints only its mistakes and warnings. Returns an exit status. After
+ * EXIT_SUCCESS *ret has the file's one configuration. The caller releases its members in any case. */
+struct planned_config;
+int check_planned_config(const struct request *request, struct planned_config *ret);
 
 /* Prints the rows of a table that the request names, and then their changes; NULL: of both tables. */
 int watch_table(

@@ -494,3 +494,24 @@ void claim_add_skipped(const struct address_pool_list *pools, const struct taken
 			ip_set_add_in_space(to, &skipped, ip_space_of(pool->address_space));
 	}
 }
+
+int64_t claim_count_free(const struct address_pool *pool, const struct tables *tables, const struct taken_addresses *taken)
+{
+	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), used = {0};
+	uint64_t fewest = ranges.n > 0 ? INT32_MAX : 0;
+
+	FOR_EACH_ALLOC_ROW (row, tables)
+		add_addresses(&used, row->config);
+	add_gateways(&used, pool, &(struct device_config){0});
+	taken_add_node(taken, &used);
+	taken_add_answers(taken, pool->address_space, TAKEN_SKIP_MS, &used);
+	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
+		cleanup_ip_set struct ip_set of_family = ip_set_of_family(&ranges, is_v6);
+		const bool has_family = of_family.n > 0;
+
+		ip_set_remove(&of_family, &used);
+		if (has_family)
+			fewest = MIN(fewest, ip_set_count(&of_family));
+	}
+	return (int64_t)fewest;
+}

@@ -64,3 +64,5 @@ void config_take_address_space(const struct address_pool *pool, struct device_co
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);
 /* Adds the addresses that are skipped in the ranges of pools without nodeLocal. */
 void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to);
+/* How many more pods could get addresses from the pool's ranges, as far as the node knows. */
+int64_t claim_count_free(const struct address_pool *pool, const struct tables *tables, const struct taken_addresses *taken);

@@ -121,7 +121,7 @@ static void look_again(struct config_status *r, const struct verdict *v, bool is
 	const uint64_t now = now_ms();
 	uint64_t delay_ms = UINT64_MAX;
 
-	if (v->is_changing || (v->reason && !str_equal(v->reason, REASON_LACKS_NETWORK)))
+	if (v->is_changing || (v->reason && (!str_equal(v->reason, REASON_LACKS_NETWORK) || (v->may_pass && !is_reported))))
 		delay_ms = is_reported ? LATER_MS : AGAIN_MS;
 	if (v->wanted_until_ms)
 		delay_ms = MIN(delay_ms, MAX(v->wanted_until_ms, now) - now + MOMENT_MS);

@@ -2,6 +2,8 @@
 /* The fields of a network, and what one network cannot have together. */
 #include <string.h>
 
+#include "common/base/siphash.h"
+#include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/check.h"
 #include "statd/config/networks.h"
@@ -211,3 +213,15 @@ RECORD(rec_network, struct network, "a network", check_network,
 	POOL_SHARED_FIELDS);
 _Static_assert(
 	offsetof(struct network, pool) == 0, "POOL_SHARED_FIELDS has the offsets of a pool");
+
+json_t *network_settings(const struct network *n)
+{
+	static const uint8_t key[SIPHASH_KEY_SIZE];
+	json_t *settings = rec_encode(&rec_network, n);
+	cleanup_free char *ipam = json_canonical(json_object_get(settings, "ipam"));
+
+	if (n->addresses.ipam)
+		(void)json_object_set_new(settings, "ipam",
+			json_sprintf("%04x", (uint16_t)siphash24(key, ipam, strlen(ipam))));
+	return settings;
+}

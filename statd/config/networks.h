@@ -66,3 +66,6 @@ bool network_can_be_shared(const struct network *n);
 const char *network_manager(const struct network *n);
 /* Whether the network's devices come from this entry of that manager's section, as in struct lack. */
 bool network_has_entry(const struct network *n, const char *entry);
+/* The network's fields, for comparing and showing. The settings of an IPAM plugin may have a password, so a hash replaces them.
+ * The caller owns the result. */
+json_t *network_settings(const struct network *n);

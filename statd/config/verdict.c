@@ -62,11 +62,12 @@ static json_t *make_addresses_condition(const struct verdict *v, const json_t *p
 
 static json_t *make_network(const struct verdict *v, const json_t *before, const char *name, const char *problem)
 {
-	cleanup_free char *now = xasprintf("%08x", v->devices_id);
+	cleanup_free char *now = xasprintf("%08x%s", v->devices_id, text_at(v->settings_ids, name));
 	const char *offered_with = problem ? text_at(before, "offeredWith") : now;
 
-	/* A network that became unavailable while the configuration stayed the same was not lost by a change. */
-	if (problem && (!*offered_with || str_equal(offered_with, now)))
+	/* A network that became unavailable while the configuration stayed the same was not lost by a change.
+	 * Release 0.5.0 wrote only the first hash. */
+	if (problem && str_has_prefix(now, offered_with))
 		offered_with = NULL;
 	return json_pack("{ss ss* ss*}", "name", name, "problem", problem, "offeredWith", offered_with);
 }
@@ -131,6 +132,7 @@ void verdict_fini(struct verdict *v)
 	json_decref(v->wanted);
 	json_decref(v->waiting);
 	json_decref(v->networks);
+	json_decref(v->settings_ids);
 }
 
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms)

@@ -45,7 +45,8 @@ struct verdict {
 	uint64_t wanted_until_ms; /* now_ms() at which they must be judged again; 0: no pod waits */
 	json_t *networks;         /* name -> why it is not offered, or null; NULL: not known yet */
 	uint32_t devices_id;      /* a hash of the settings that decide which devices the pools have */
-	bool is_changing;         /* a manager is applying a change, so there is nothing to report yet */
+	json_t *settings_ids;     /* network -> a hash of the settings of its pods, as text */
+	bool is_changing;         /* a change is being applied or tried, so there is nothing to report yet */
 	unsigned omitted;         /* the verdict_optional_members() that the API server drops */
 };
 

@@ -15,6 +15,7 @@
 #include "statd/cluster/service_subnets.h"
 #include "statd/config/config.h"
 #include "statd/config/options.h"
+#include "statd/example/example_pod.h"
 #include "statd/metrics/metrics.h"
 #include "statd/node/history.h"
 #include "statd/node/peers.h"
@@ -77,6 +78,22 @@ struct offer {
 	bool is_open; /* slices are published */
 };
 
+/* See offer/examples.h. */
+struct network_example {
+	char *name;
+	uint64_t inputs; /* example_pod_inputs() at the last try */
+	enum example_result result;
+	char *problem; /* of the last try that had a result */
+};
+struct examples_of_node {
+	struct REC_LIST(struct network_example) results;
+	size_t at; /* the one that is being tried */
+	struct example_pod *running;
+	struct retry retry; /* begins a round over all networks */
+	uint64_t pause_ms;
+	bool is_due; /* an input may have changed, and the round has not ended */
+};
+
 struct statd {
 	uv_loop_t *loop;
 	struct daemon daemon;
@@ -128,6 +145,7 @@ struct statd {
 
 	struct publisher publisher;
 	struct offer offer;
+	struct examples_of_node examples;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
 	struct retry space_retry; /* runs while the state directory is full */
 	struct retry health_retry;

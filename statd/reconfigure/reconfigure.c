@@ -23,6 +23,7 @@
 #include "common/base/file.h"
 #include "common/base/log.h"
 #include "common/record/check.h"
+#include "statd/offer/examples.h"
 #include "statd/upkeep/settle.h"
 #include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/empty_pools.h"
@@ -238,6 +239,7 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 	log_doubts(&s->config);
 	publisher_spec_changed(&s->publisher);
 	empty_pools_update(s);
+	examples_update(s);
 	outside_limits_report(s);
 	settle_descriptions(s);
 	for (int m = 0; manager_types[m]; m++)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/status/judge.h"
 
+#include "statd/offer/examples.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/address_notes.h"
@@ -48,19 +49,21 @@ void judge_config(void *ctx, struct verdict *ret)
 	n_lasting = lacks.n;
 	/* A NodeConfig that was made by hand is meant for this very node, so all of it must work. */
 	judge_lacks_of_peers(s, s->cluster.object.is_operators ? &of_networks : &lacks, &lacks);
+	judge_examples(s, &of_networks);
 	query_missing(s, &lacks);
 	if (lacks.n > 0 || !s->ready) {
 		ret->reason = reason_of(s, n_lasting > 0);
 		ret->may_pass = n_lasting == 0;
 	} else if (of_networks.n > 0) {
 		ret->reason = REASON_LACKS_NETWORK;
+		ret->may_pass = examples_have_fault(s);
 	} else {
 		address_notes_missing_parts(s, &lacks);
 		ret->reason = lacks.n > 0 ? REASON_NO_ADDRESSES : NULL;
 	}
 	if (ret->reason)
 		set_lacks(lacks.n > 0 || !s->ready ? &lacks : &of_networks, ret);
-	ret->is_changing = s->n_configuring > 0;
+	ret->is_changing = s->n_configuring > 0 || examples_are_due(s);
 	ret->overlap = s->cluster.overlap.message;
 	empty_pools_describe(s, &empty);
 	ret->empty_pools = empty.n > 0 ? strlist_join(&empty, "; ") : NULL;

@@ -3,6 +3,7 @@
 
 #include "common/base/siphash.h"
 #include "common/kube/documents/json_hash.h"
+#include "statd/offer/examples.h"
 #include "statd/reconfigure/empty_pools.h"
 
 static enum peer_role role_of(const struct network *network)
@@ -30,6 +31,17 @@ void judge_lacks_of_peers(
 				peer_role_name(role), lack->message);
 }
 
+void judge_examples(const struct statd *s, struct lacks *to)
+{
+	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks) {
+		const char *problem = examples_problem(s, network);
+
+		if (problem)
+			(void)lacks_add(to, "no-pod", network->name, NULL, "network %s: %s",
+				network->name, problem);
+	}
+}
+
 /* The caller frees the result. */
 static char *why_not_offered(const struct statd *s, const struct network *network)
 {
@@ -48,49 +60,81 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 }
 
 /* A fixed key keeps the hash stable across restarts. */
-static uint32_t devices_id(const struct node_config *config)
+static uint32_t lasting_hash(const json_t *settings)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];
+	cleanup_free char *text = json_canonical(settings);
+
+	return (uint32_t)siphash24(key, text, strlen(text));
+}
+
+static uint32_t devices_id(const struct node_config *config)
+{
 	json_auto_t *settings = json_pack("[O]", config->sections);
-	cleanup_free char *text = NULL;
 
 	LIST_FOR_EACH (const struct pool, pool, &config->spec.pools.pools)
 		if (pool->filter)
 			(void)json_array_append_new(
 				settings, rec_encode(&rec_pool_filter, pool->filter));
-	text = json_canonical(settings);
-	return (uint32_t)siphash24(key, text, strlen(text));
+	return lasting_hash(settings);
+}
+
+/* The node's part of the addresses is left out, because it changes without a change of the network. */
+static json_t *settings_id(const struct node_config_spec *spec, const struct network *network)
+{
+	const struct pool *pool = pool_find(&spec->pools, network->name);
+	const char *source = config_interface(pool->parameters)->address_pool;
+	const struct address_pool *addresses =
+		source ? address_pool_find(&spec->address_pools, source) : NULL;
+	json_auto_t *settings = json_pack("[o]", rec_encode(&rec_pool, pool));
+
+	for (size_t i = 0; addresses && i < addresses->routes.n; i++)
+		(void)json_array_append_new(
+			settings, rec_encode(&rec_route_option, &addresses->routes.v[i]));
+	return json_sprintf("%08x", lasting_hash(settings));
+}
+
+/* A network is full, not lost, while pods from before a change of "shared" have all its devices. */
+static bool has_devices(const struct statd *s, const struct network *network)
+{
+	TABLE_FOR_EACH (at, s->tables.devices)
+		if (str_equal(device_row_of(at)->pool, network->name))
+			return true;
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		const struct device_row *device = device_row_get(&s->tables, row->device_name);
+
+		if (device && device->device->form.v == FORM_SPARE &&
+			str_equal(row->logical_pool, network->name))
+			return true;
+	}
+	return false;
+}
+
+char *why_network_is_unavailable(const struct statd *s, const struct network *network)
+{
+	char *problem = has_devices(s, network) ? xstrdup_opt(examples_problem(s, network))
+						: why_not_offered(s, network);
+
+	if (problem)
+		str_sanitize(problem);
+	return problem;
 }
 
 void judge_networks(const struct statd *s, struct verdict *ret)
 {
-	json_auto_t *offered = json_object();
-
 	if (!s->ready)
 		return;
 	ret->networks = json_object();
 	if (s->config.spec.networks.n == 0)
 		return;
 	ret->devices_id = devices_id(&s->config);
-	TABLE_FOR_EACH (at, s->tables.devices)
-		if (device_row_of(at)->pool)
-			(void)json_object_set_new(
-				offered, device_row_of(at)->pool, json_true());
-	/* A network is full, not lost, while pods from before a change of "shared" have all its devices. */
-	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		const struct device_row *device = device_row_get(&s->tables, row->device_name);
-
-		if (device && device->device->form.v == FORM_SPARE)
-			(void)json_object_set_new(offered, row->logical_pool, json_true());
-	}
+	ret->settings_ids = json_object();
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks) {
-		cleanup_free char *problem = json_object_get(offered, network->name)
-						     ? NULL
-						     : why_not_offered(s, network);
+		cleanup_free char *problem = why_network_is_unavailable(s, network);
 
-		if (problem)
-			str_sanitize(problem);
 		(void)json_object_set_new(ret->networks, network->name,
 			problem ? json_string(problem) : json_null());
+		(void)json_object_set_new(ret->settings_ids, network->name,
+			settings_id(&s->config.spec, network));
 	}
 }

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/wire/process.h"
+#include "statd/status/judge_networks.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/allocations/rows.h"
 #include "statd/reconfigure/empty_pools.h"
@@ -446,6 +447,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 		strlist_add(&r.notes, note);
 	strlist_add_all(&r.notes, &s->config.doubts);
 	add_lacks(s, reconfigure_notes, &r.notes);
+	add_lacks(s, judge_examples, &r.notes);
 	add_lacks(s, address_notes_missing_parts, &r.notes);
 	if (s->cluster.overlap.message)
 		strlist_add(&r.notes, s->cluster.overlap.message);
@@ -491,6 +493,42 @@ static void add_device(
 		strlist_add(&p->allocated, device->name);
 }
 
+/* A shared device of a network has one capacity that each share takes 1 of. */
+static int64_t count_free_devices(const struct tables *tables, const char *pool)
+{
+	int64_t n = 0;
+
+	TABLE_FOR_EACH (at, tables->devices) {
+		const struct device_row *row = device_row_of(at);
+		cleanup_free char *shares = NULL;
+		int64_t left = 1;
+
+		if (!str_equal(row->pool, pool))
+			continue;
+		if (row->device->capacity && (shares = packed_text(row->device->capacity, CAPACITY_INTERFACES, "value")))
+			(void)parse_i64(shares, 0, INT32_MAX, &left);
+		FOR_EACH_ALLOC_ROW_WITH (held, tables, ALLOC_BY_DEVICE, row->name)
+			left--;
+		n += MAX(left, 0);
+	}
+	return n;
+}
+
+static void add_network(const struct statd *s, struct pool_status *to)
+{
+	const struct network *network = LIST_FIND(&s->config.spec.networks, name, to->name);
+	const char *source = network ? config_interface(pool_find(&s->config.spec.pools, to->name)->parameters)->address_pool : NULL;
+	const struct address_pool *addresses = source ? address_pool_find(&s->config.spec.address_pools, source) : NULL;
+
+	if (!network)
+		return;
+	to->network = packed_take(network_settings(network));
+	to->why_unavailable = s->ready ? why_network_is_unavailable(s, network) : NULL;
+	to->free_devices = (struct rec_int){count_free_devices(&s->tables, to->name), true};
+	if (address_pool_has_ranges(addresses))
+		to->free_addresses = (struct rec_int){claim_count_free(addresses, &s->tables, &s->address_turns.taken), true};
+}
+
 void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
 	struct statd *s = ctx;
@@ -511,6 +549,7 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 		};
 		rec_copy(&rec_packet_filter, &r.pools.v[i].packets, &p->packets);
 		strlist_add_all(&r.pools.v[i].offer, &p->offer);
+		add_network(s, &r.pools.v[i]);
 	}
 	TABLE_FOR_EACH (row, s->tables.devices)
 		if (device_is_listed(&s->tables, device_row_of(row)))

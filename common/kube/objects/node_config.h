@@ -9,6 +9,8 @@
 #define OPERATOR_FIELD_MANAGER                                                                 \
 	"netclaim-operatord" /* as which it writes, in metadata.managedFields */
 
+#define CONDITION_ROLLOUT                                                                      \
+	"RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
 #define CONDITION_ACCEPTED "Accepted" /* it also has the list of own_fields.h */
 
 /* A member of the status: the addresses that claims have from pools, as texts of spans. statd writes it

@@ -241,6 +241,9 @@ int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *
 	const bool is_dump = (nlmsg_hdr(msg)->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
 	int rc = -NLE_MSG_TRUNC;
 
+	/* the types come in groups of four: new, delete, get and set */
+	if (nl->is_read_only && (nlmsg_hdr(msg)->nlmsg_type & 3) != (RTM_GETLINK & 3))
+		return err_set(err, ERR_CONFLICT, "a plan changes nothing on the host");
 	listen_for(nl->sock, a);
 	if (!is_dump && !a->is_long) {
 		nl_socket_disable_msg_peek(nl->sock);

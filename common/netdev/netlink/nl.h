@@ -116,6 +116,7 @@ struct nl {
 	bool is_pods;      /* another process opened it in a pod's namespace, or it looks into one */
 	bool looks_into;   /* the namespace that has the number netns_id in its own */
 	int netns_id;
+	bool is_read_only; /* of rtnetlink: a request that would change something is not sent */
 };
 
 /* Opens a socket in our own namespace if fd is -1; otherwise uses a duplicate of fd, a socket that

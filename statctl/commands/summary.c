@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The commands "summary" and "report": the state of a whole cluster, on one screen or as an archive. */
+#include "statctl/summary/summary.h"
+
+#include "statctl/commands/commands.h"
+#include "statctl/relay/relay.h"
+#include "statctl/summary/archive.h"
+
+int run_summary(struct statctl *s UNUSED, const struct request *request, struct err *err)
+{
+	json_auto_t *summary = NULL;
+
+	if (!request->cluster) {
+		(void)err_set(err, ERR_INVALID,
+			"summary is for a cluster: run 'kubectl netclaim summary', or 'statctl status' for this node");
+		return RUN_USAGE;
+	}
+	relay_open();
+	summary = summary_make(request->driver);
+	if (request->format == OUTPUT_TABLE)
+		summary_print(summary);
+	else
+		output_tree(request->format, json_incref(summary));
+	return summary_has_problem(summary) ? EXIT_DEGRADED : EXIT_SUCCESS;
+}
+
+int run_report(struct statctl *s, const struct request *request, struct err *err)
+{
+	if (output_is_terminal()) {
+		(void)err_set(err, ERR_INVALID,
+			"report writes a tar archive: run 'statctl report >netclaim-report.tar'");
+		return RUN_USAGE;
+	}
+	if (!request->cluster)
+		return archive_of_host(s, err);
+	relay_open();
+	archive_of_cluster(request->driver, request->node);
+	return EXIT_SUCCESS;
+}

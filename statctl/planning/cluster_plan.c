@@ -1,0 +1,276 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/planning/cluster_plan.h"
+
+#include "common/kube/objects/network_nodes.h"
+#include "common/record/json_member.h"
+#include "statctl/output/results.h"
+#include "statctl/planning/network_change.h"
+#include "statctl/planning/plan_report.h"
+#include "statctl/planning/requirements.h"
+#include "statctl/relay/own_pods.h"
+#include "statctl/relay/relay.h"
+#include "statd/config/config.h"
+
+#define CONFIG_OF_CHART "netclaim"
+
+enum { LIST_NODES, LIST_CLUSTER_CONFIGS, LIST_NODE_CONFIG, LIST_CILIUM, N_LISTS };
+
+/* A spec, and the nodes that get it. */
+struct config_side {
+	const json_t *spec; /* NULL: there is none */
+	struct selector selector;
+	const char *only_node; /* that of a NodeConfig, or NULL */
+};
+
+struct cluster_plan {
+	const struct planned_config *planned;
+	const json_t *values; /* NULL: the file is no values of the chart */
+	struct config_side before, after;
+	struct relay_list lists[N_LISTS];
+	json_t *report;
+	size_t n_done, n_nodes, n_answers;
+	char *failure; /* of the first node that has not answered */
+};
+
+/* A node that is affected. */
+struct node_job {
+	const json_t *node;
+	json_t *before, *after; /* network -> settings */
+	json_t *request;        /* for its agent */
+	struct own_pod pod;
+};
+
+/* --- what a node gets --------------------------------------------------------------------- */
+
+/* Chooses the first entry of each name that selects the node, as the operator does. Adds their settings to `settings`, and
+ * returns the node's spec, or NULL if the configuration is not for this node. */
+static json_t *spec_of_node(
+	const struct config_side *side, const json_t *node, json_t *settings)
+{
+	const json_t *entries = json_object_get(side->spec, "networks");
+	cleanup_free bool *is_chosen = xcalloc(json_array_size(entries) + 1, sizeof(bool));
+	struct labels labels;
+	bool is_selected;
+
+	labels_init(&labels, json_at(node, "metadata", "labels"));
+	is_selected = side->spec && selector_matches(&side->selector, &labels) &&
+		      (!side->only_node || str_equal(side->only_node, object_name(node)));
+	JSON_FOR_EACH_AT (i, entry, entries) {
+		struct selector selector;
+		struct err err;
+
+		if (!is_selected || json_object_get(settings, text_at(entry, "name")) ||
+			network_selector_init(&selector, entry, &err) < 0)
+			continue;
+		is_chosen[i] = selector_matches(&selector, &labels);
+		if (is_chosen[i])
+			(void)json_object_set_new(
+				settings, text_at(entry, "name"), settings_of_entry(entry));
+		selector_fini(&selector);
+	}
+	labels_fini(&labels);
+	return is_selected ? spec_with_networks(side->spec, is_chosen) : NULL;
+}
+
+static void job_fini(struct node_job *job)
+{
+	json_decref(job->before);
+	json_decref(job->after);
+	json_decref(job->request);
+	own_pod_fini(&job->pod);
+}
+
+/* Returns false if neither configuration is for the node. */
+static bool job_init(const struct cluster_plan *p, const json_t *node, struct node_job *ret)
+{
+	json_auto_t *before = NULL, *after = NULL;
+
+	*ret = (struct node_job){.node = node,
+		.before = json_object(),
+		.after = json_object(),
+		.pod.node = object_name(node)};
+	before = spec_of_node(&p->before, node, ret->before);
+	after = spec_of_node(&p->after, node, ret->after);
+	ret->request = json_pack("{s{ss ss s{ss} so}}", "plan", "apiVersion",
+		CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", object_name(node),
+		"spec", after ? json_incref(after) : json_object());
+	if (before || after)
+		return true;
+	job_fini(ret);
+	return false;
+}
+
+/* --- asking the nodes --------------------------------------------------------------------- */
+
+static void add_job(struct cluster_plan *p, const struct node_job *job)
+{
+	const json_t *cilium =
+		json_object_get(json_array_get(p->lists[LIST_CILIUM].items, 0), "data");
+
+	p->n_answers += job->pod.answer != NULL;
+	if (job->pod.failure && !p->failure)
+		p->failure = xasprintf("on %s: %s", job->pod.node, job->pod.failure);
+	plan_report_add_node(p->report, &(struct planned_node){job->pod.node, job->before,
+						job->after, job->pod.answer, job->pod.failure});
+	require_of_node(p->report, job->node, job->pod.answer);
+	warn_of_cilium(p->report, job->pod.node, job->after, job->pod.answer, cilium);
+}
+
+static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
+{
+	struct own_pod *pods[MAX_OWN_PODS];
+	const json_t *requests[MAX_OWN_PODS];
+	size_t n_pods = 0;
+
+	ARRAY_FOR_EACH (struct node_job, job, jobs, n) {
+		if (!object_is_ready(job->node)) {
+			job->pod.failure = xstrdup("the node is not Ready");
+			continue;
+		}
+		requests[n_pods] = job->request;
+		pods[n_pods++] = &job->pod;
+	}
+	if (n_pods > 0) {
+		relay_progress(
+			"planning on %zu node%s, with a pod on each (%zu of %zu are done)",
+			n_pods, plural(n_pods), p->n_done, p->n_nodes);
+		own_pods_start(pods, n_pods);
+		own_pods_ask(pods, requests, n_pods);
+		own_pods_delete();
+	}
+	ARRAY_FOR_EACH (struct node_job, job, jobs, n) {
+		add_job(p, job);
+		job_fini(job);
+	}
+}
+
+static void plan_nodes(struct cluster_plan *p, const char *only_node)
+{
+	struct node_job jobs[MAX_OWN_PODS];
+	size_t n = 0;
+
+	p->n_nodes = only_node ? 1 : json_array_size(p->lists[LIST_NODES].items);
+	JSON_FOR_EACH_AT (i, node, p->lists[LIST_NODES].items) {
+		if ((only_node && !str_equal(object_name(node), only_node)) ||
+			!job_init(p, node, &jobs[n]))
+			continue;
+		if (!node_fits_image(node, p->values)) {
+			const json_t *info = json_at(node, "status", "nodeInfo");
+			cleanup_free char *reason = xasprintf(
+				"netclaim would not run there, because its image is not for %.20s/%.20s; see the value image.architectures",
+				text_at(info, "operatingSystem"),
+				text_at(info, "architecture"));
+
+			plan_report_add_requirement(
+				p->report, RESULT_NOT_CHECKED, reason, object_name(node));
+			job_fini(&jobs[n]);
+		} else if (++n == MAX_OWN_PODS) {
+			run_jobs(p, jobs, n);
+			p->n_done = i + 1;
+			n = 0;
+		}
+	}
+	run_jobs(p, jobs, n);
+}
+
+/* --- the two configurations --------------------------------------------------------------- */
+
+static const json_t *find_object(const json_t *objects, const char *name)
+{
+	JSON_FOR_EACH (object, objects)
+		if (str_equal(object_name(object), name))
+			return object;
+	return NULL;
+}
+
+static int choose_sides(struct cluster_plan *p, bool is_of_one_node, struct err *err)
+{
+	const json_t *object = p->planned->object;
+	const json_t *present = find_object(
+		p->lists[is_of_one_node ? LIST_NODE_CONFIG : LIST_CLUSTER_CONFIGS].items,
+		p->values ? CONFIG_OF_CHART : object_name(object));
+	json_auto_t *of_values =
+		json_pack("{sO*}", "matchLabels", json_object_get(p->values, "nodeSelector"));
+
+	p->after.spec = json_object_get(p->planned->of_node, "spec");
+	if (is_of_one_node) {
+		p->before.spec = json_object_get(present, "spec");
+		p->before.only_node = p->after.only_node = object_name(object);
+		return 0;
+	}
+	p->before.spec = json_at(present, "spec", "spec");
+	(void)selector_init(&p->before.selector, json_at(present, "spec", "nodeSelector"), err);
+	if (selector_init(&p->after.selector,
+		    p->values ? of_values : json_at(object, "spec", "nodeSelector"), err) < 0)
+		return err_wrap(err, "nodeSelector");
+	return 0;
+}
+
+JSON_MASK(planned_metadata_mask, {"name", NULL}, {"labels", NULL});
+JSON_MASK(planned_status_mask, {"conditions", NULL}, {"nodeInfo", NULL});
+JSON_MASK(planned_node_mask, {"metadata", &planned_metadata_mask},
+	{"status", &planned_status_mask});
+JSON_MASK(planned_config_mask, {"metadata", &planned_metadata_mask}, {"spec", NULL});
+JSON_MASK(cilium_data_mask, {"vlan-bpf-bypass", NULL});
+JSON_MASK(cilium_mask, {"data", &cilium_data_mask});
+
+/* Before the installation the cluster lacks the CRDs. */
+static int read_cluster(struct cluster_plan *p, const char *only_node, struct err *err)
+{
+	relay_read_lists(p->lists, N_LISTS);
+	for (int i = LIST_NODES; i <= LIST_NODE_CONFIG; i++)
+		if (p->lists[i].err.kind != ERR_NONE && p->lists[i].err.kind != ERR_NOT_FOUND) {
+			*err = p->lists[i].err;
+			return -1;
+		}
+	if (only_node && !find_object(p->lists[LIST_NODES].items, only_node))
+		return err_set(err, ERR_NOT_FOUND, "the cluster has no node %.100s", only_node);
+	return 0;
+}
+
+json_t *cluster_plan_make(
+	const struct planned_config *planned, const char *only_node, struct err *err)
+{
+	const bool is_of_one_node = str_equal(text_at(planned->object, "kind"), CONFIG_KIND);
+	cleanup_free char *node_config =
+		xasprintf(PATH_NODE_CONFIGS "?fieldSelector=metadata.name=%s",
+			object_name(planned->object));
+	struct cluster_plan p = {
+		.planned = planned,
+		.values = *text_at(planned->object, "kind") ? NULL : planned->object,
+		.lists =
+			{
+				[LIST_NODES] = {.path = PATH_NODES, .mask = &planned_node_mask},
+				[LIST_CLUSTER_CONFIGS] =
+					{.path = is_of_one_node ? NULL : PATH_CLUSTER_CONFIGS,
+						.mask = &planned_config_mask},
+				[LIST_NODE_CONFIG] = {.path = is_of_one_node ? node_config
+									     : NULL,
+					.mask = &planned_config_mask},
+				[LIST_CILIUM] =
+					{.path = "/api/v1/configmaps?fieldSelector=metadata.name=cilium-config",
+						.mask = &cilium_mask},
+			},
+	};
+	json_auto_t *version = NULL;
+
+	relay_send("get /version");
+	version = relay_receive_json(NULL, err);
+	if (version && read_cluster(&p, only_node, err) == 0 &&
+		choose_sides(&p, is_of_one_node, err) == 0) {
+		p.report = plan_report_new(json_object_get(p.before.spec, "networks"),
+			json_object_get(p.after.spec, "networks"));
+		require_of_server(p.report, version, p.values);
+		plan_nodes(&p, only_node);
+	}
+	if (p.failure && p.n_answers == 0) {
+		(void)err_set(
+			err, ERR_UNAVAILABLE, "no node could make the plan; %s", p.failure);
+		json_decref(take_ptr(p.report));
+	}
+	free(p.failure);
+	selector_fini(&p.before.selector);
+	selector_fini(&p.after.selector);
+	relay_lists_fini(p.lists, N_LISTS);
+	return p.report;
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Device managers and a netnsd that serve only this process, to which it is what statd is to the real ones. Their hello
+ * tells them that the configuration is only planned, so they read the node and change nothing on it. They end with their
+ * connections, also if this process is killed.
+ */
+
+#include "statd/example/example_pod.h"
+
+struct planner {
+	const struct manager_type *manager; /* NULL: it is netnsd */
+	struct planners *all;
+	uv_process_t process;
+	bool runs, is_ready;
+	struct rpc_conn *conn;
+	struct device_list report; /* its notes and lacks, without the devices */
+};
+
+struct planners {
+	uv_loop_t *loop;
+	const struct node_config *config;
+	const struct table_list_result *present; /* of the node's statd; empty if none runs */
+	const char *sysfs_root;                  /* NULL: the managers' default */
+	/* results */
+	struct tables tables; /* the devices, in their pools */
+	struct planner v[MANAGERS_MAX + 1];
+	size_t n;
+	/* private */
+	struct rpc_server *server;
+	struct err failure;
+};
+
+/* Starts those that the configuration's networks need, and waits for their devices. The first four members of *p must be
+ * set, and the others zeroed. Call planners_stop() also after a failure. */
+int planners_start(struct planners *p, struct err *err);
+void planners_stop(struct planners *p);
+
+/* That of a manager, or of netnsd for NULL. NULL if it was not started. */
+struct planner *planners_find(struct planners *p, const struct manager_type *manager);
+struct example_node planners_node(struct planners *p);

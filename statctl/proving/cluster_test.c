@@ -1,0 +1,351 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The nodes are sampled in a random order, which is the same for all networks, so that few nodes are asked and repeated runs
+ * reach others. The networks are tested in waves. Before each, the sampled nodes say how many devices and addresses are free.
+ */
+#include "common/base/random.h"
+#include "common/kube/objects/node_config.h"
+#include "common/record/json_member.h"
+#include "statctl/output/results.h"
+#include "statctl/proving/testing.h"
+#include "statctl/proving/trial.h"
+#include "statctl/relay/relay.h"
+#include "statd/config/networks.h"
+
+enum { TEST_NODES, TEST_NODE_CONFIGS, TEST_CLUSTER_CONFIGS, N_TEST_LISTS };
+
+struct cluster_test {
+	const struct test_choice *choice;
+	struct relay_list lists[N_TEST_LISTS];
+	json_t *nodes; /* name -> Node, of those that are Ready */
+	json_t *networks; /* name -> {"sample": [node, ...], "lacking": groups of the nodes that do not offer it} */
+	json_t *drivers; /* node -> its driverName */
+	json_t *rows;
+};
+
+/* The networks that are tested at the same time. */
+struct wave {
+	struct strlist networks, nodes;
+	json_t *pools; /* node -> its `statctl pools`, or why that is unknown */
+	json_t *taken; /* source of addresses -> the number of pods that use it */
+	struct trial trials[MAX_OWN_PODS];
+	size_t n, n_planned;
+};
+
+/* --- the sample --------------------------------------------------------------------------- */
+
+static json_t *entry_of(struct cluster_test *t, const char *network)
+{
+	if (!json_object_get(t->networks, network))
+		(void)json_object_set_new(
+			t->networks, network, json_pack("{s[] s[]}", "sample", "lacking"));
+	return json_object_get(t->networks, network);
+}
+
+static void offer_node(struct cluster_test *t, const json_t *config)
+{
+	const json_t *offered =
+		find_condition(json_object_get(config, "status"), CONDITION_OFFERED);
+	const char *node = object_name(config),
+		   *driver = text_at(json_object_get(config, "spec"), "driverName");
+
+	if (!json_object_get(t->nodes, node))
+		return;
+	(void)json_object_set_new(
+		t->drivers, node, json_string(*driver ? driver : CONFIG_DEFAULT_DRIVER));
+	JSON_FOR_EACH (network, json_object_get(offered, CONDITION_NETWORKS)) {
+		json_t *entry = entry_of(t, text_at(network, "name")),
+		       *sample = json_object_get(entry, "sample");
+
+		if (*text_at(network, "problem"))
+			(void)group_by_reason(json_object_get(entry, "lacking"),
+				text_at(network, "problem"), node);
+		else if (json_array_size(sample) < t->choice->sample)
+			(void)json_array_append_new(sample, json_string(node));
+	}
+}
+
+static void choose_samples(struct cluster_test *t)
+{
+	const json_t *configs = t->lists[TEST_NODE_CONFIGS].items;
+	const size_t n = json_array_size(configs);
+	cleanup_free const json_t **order = xcalloc(n + 1, sizeof(*order));
+
+	JSON_FOR_EACH (node, t->lists[TEST_NODES].items)
+		if (object_is_ready(node))
+			(void)json_object_set_new(
+				t->nodes, object_name(node), json_shared(node));
+	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
+		JSON_FOR_EACH (
+			network, json_object_get(json_at(config, "spec", "spec"), "networks"))
+			(void)entry_of(t, text_at(network, "name"));
+	JSON_FOR_EACH_AT (i, config, configs) {
+		const size_t other =
+			n > t->choice->sample ? (size_t)(random_u64() % (i + 1)) : i;
+
+		order[i] = order[other];
+		order[other] = config;
+		if (str_equal(object_name(config), t->choice->node))
+			offer_node(t, config);
+	}
+	for (size_t i = 0; i < n; i++)
+		if (!str_equal(object_name(order[i]), t->choice->node))
+			offer_node(t, order[i]);
+}
+
+/* --- what is free ------------------------------------------------------------------------- */
+
+JSON_MASK(name_mask, {"name", NULL});
+JSON_MASK(daemon_pod_mask, {"metadata", &name_mask});
+JSON_MASK(daemon_pods_mask, {"items", &daemon_pod_mask});
+
+static void ask_for_pools(struct wave *w)
+{
+	struct err err;
+
+	for (size_t i = 0; i < w->nodes.n; i++)
+		relay_send("get " PATH_DAEMON_PODS
+			   "&fieldSelector=status.phase=Running,spec.nodeName=%s",
+			w->nodes.v[i]);
+	for (size_t i = 0; i < w->nodes.n; i++)
+		(void)json_object_set_new(
+			w->pools, w->nodes.v[i], relay_receive_json(&daemon_pods_mask, &err));
+	for (size_t i = 0; i < w->nodes.n; i++) {
+		const char *pod = object_name(
+			json_array_get(json_at(w->pools, w->nodes.v[i], "items"), 0));
+
+		if (*pod)
+			relay_send("node %s pools", pod);
+		else
+			(void)json_object_set_new(w->pools, w->nodes.v[i],
+				json_string("no pod of netclaim runs on this node"));
+	}
+	for (size_t i = 0; i < w->nodes.n; i++) {
+		json_t *pools = json_is_string(json_object_get(w->pools, w->nodes.v[i]))
+					? NULL
+					: relay_receive_json(NULL, &err);
+
+		if (pools || !json_is_string(json_object_get(w->pools, w->nodes.v[i])))
+			(void)json_object_set_new(w->pools, w->nodes.v[i],
+				pools ? pools
+				      : json_sprintf(
+						"netclaim does not answer on this node: %s",
+						err.message));
+	}
+}
+
+/* The operator counts the addresses of ranges that it divides, and a node those of its own ranges. */
+static int64_t count_free_addresses(const struct cluster_test *t, const json_t *pool)
+{
+	const json_t *of_node = json_object_get(pool, "freeAddresses");
+	int64_t fewest = INT64_MAX;
+
+	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
+		JSON_FOR_EACH (family,
+			json_object_get(json_find_by(json_at(config, "status", "networks"),
+						"name", text_at(pool, "name")),
+				"addresses"))
+			fewest = MIN(
+				fewest, json_integer_value(json_object_get(family, "free")));
+	return fewest == INT64_MAX && of_node ? json_integer_value(of_node) : fewest;
+}
+
+/* A node gets a fixed address as a range of one, so only the ClusterConfig shows it. */
+static bool has_fixed_address(const struct cluster_test *t, const char *network)
+{
+	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
+		JSON_FOR_EACH (
+			entry, json_object_get(json_at(config, "spec", "spec"), "networks"))
+			if (str_equal(text_at(entry, "name"), network) &&
+				json_object_get(entry, "address"))
+				return true;
+	return false;
+}
+
+static void add_trial(
+	const struct cluster_test *t, struct wave *w, const char *network, const char *node)
+{
+	const json_t *of_node = json_object_get(w->pools, node),
+		     *found = json_find_by(json_object_get(of_node, "pools"), "name", network);
+	json_auto_t *pool = found ? json_shared(found) : json_pack("{ss}", "name", network);
+	const char *source = *text_at(json_object_get(pool, "network"), "addressPool")
+				     ? text_at(json_object_get(pool, "network"), "addressPool")
+				     : network;
+	const int64_t n_taken = json_integer_value(json_object_get(w->taken, source));
+	struct trial *trial = &w->trials[w->n++];
+
+	trial_init(trial, node, pool, count_free_addresses(t, pool) - n_taken,
+		t->choice->namespace);
+	trial->node_addresses = json_at(json_object_get(t->nodes, node), "status", "addresses");
+	trial->pod.class = xasprintf("%s.%s", network, text_at(t->drivers, node));
+	trial->is_unavailable =
+		json_is_string(of_node) || json_object_get(pool, "whyUnavailable");
+	if (json_is_string(of_node))
+		str_replace(&trial->skipped, json_string_value(of_node));
+	else if (!trial->is_unavailable && has_fixed_address(t, source))
+		str_replace(&trial->skipped, SKIPPED_FIXED);
+	if (!trial->skipped)
+		(void)json_object_set_new(w->taken, source, json_integer(n_taken + 1));
+}
+
+/* --- one wave ----------------------------------------------------------------------------- */
+
+static void send_packets(struct wave *w)
+{
+	struct own_pod *pods[MAX_OWN_PODS];
+	json_t *requests[MAX_OWN_PODS];
+	size_t n = 0;
+
+	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n) {
+		size_t n_of_network = 0;
+
+		ARRAY_FOR_EACH (const struct trial, other, w->trials, w->n)
+			n_of_network +=
+				!other->skipped && str_equal(other->network, trial->network);
+		if (trial->skipped)
+			continue;
+		requests[n] = json_pack("{sb}", "fullSize", n_of_network == 1);
+		pods[n++] = &trial->pod;
+	}
+	if (n == 0)
+		return;
+	own_pods_start(pods, n);
+	relay_progress("sending packets");
+	own_pods_ask(pods, (const json_t *const *)requests, n);
+	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
+		trial->routers = take_ptr(trial->pod.answer);
+	for (size_t i = 0; i < n; i++) {
+		json_decref(requests[i]);
+		requests[i] = trial_choose_peer(w->trials, w->n,
+			(size_t)(container_of(pods[i], struct trial, pod) - w->trials));
+	}
+	own_pods_ask(pods, (const json_t *const *)requests, n);
+	for (size_t i = 0; i < n; i++)
+		json_decref(requests[i]);
+	own_pods_delete();
+}
+
+/* A network that only some nodes lack has not failed, as in `helm test`. */
+static void add_lacking_nodes(const struct cluster_test *t, const char *network)
+{
+	const json_t *lacking = json_at(t->networks, network, "lacking");
+	const bool is_offered = json_array_size(json_at(t->networks, network, "sample")) > 0;
+	struct trial trial = {.network = (char *)(uintptr_t)network,
+		.is_unavailable = !is_offered,
+		.pod.node = ""};
+
+	JSON_FOR_EACH (group, lacking) {
+		cleanup_free char *nodes = format_names(json_object_get(group, "nodes")),
+				  *why = xstrdup(text_at(group, "reason"));
+
+		trial.pod.node = nodes;
+		trial.skipped = why;
+		(void)json_array_append_new(t->rows, trial_judge(&trial));
+	}
+	if (!is_offered && json_array_size(lacking) == 0) {
+		cleanup_free char *why = xstrdup(
+			"no node that is Ready has this network; 'kubectl netclaim networks' says why");
+
+		trial.skipped = why;
+		(void)json_array_append_new(t->rows, trial_judge(&trial));
+	}
+}
+
+static void run_wave(const struct cluster_test *t, struct wave *w)
+{
+	json_auto_t *pools = json_object(), *taken = json_object();
+	cleanup_free char *names = strlist_join(&w->networks, ", ");
+
+	w->pools = pools;
+	w->taken = taken;
+	if (w->nodes.n > 0)
+		relay_progress(
+			"testing %s on %zu node%s", names, w->nodes.n, plural(w->nodes.n));
+	ask_for_pools(w);
+	for (size_t i = 0; i < w->networks.n; i++)
+		JSON_FOR_EACH (node, json_at(t->networks, w->networks.v[i], "sample"))
+			add_trial(t, w, w->networks.v[i], json_string_value(node));
+	send_packets(w);
+	for (size_t i = 0; i < w->networks.n; i++) {
+		ARRAY_FOR_EACH (const struct trial, trial, w->trials, w->n)
+			if (str_equal(trial->network, w->networks.v[i]))
+				(void)json_array_append_new(t->rows, trial_judge(trial));
+		add_lacking_nodes(t, w->networks.v[i]);
+	}
+	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
+		trial_fini(trial);
+	strlist_fini(&w->networks);
+	strlist_fini(&w->nodes);
+	*w = (struct wave){0};
+}
+
+static void run_waves(const struct cluster_test *t)
+{
+	struct wave wave = {0};
+
+	JSON_FOR_EACH_MEMBER (network, entry, t->networks) {
+		const json_t *sample = json_object_get(entry, "sample");
+
+		if (!test_choice_has(t->choice, network))
+			continue;
+		if (wave.n_planned + json_array_size(sample) > MAX_OWN_PODS)
+			run_wave(t, &wave);
+		wave.n_planned += json_array_size(sample);
+		strlist_add(&wave.networks, network);
+		JSON_FOR_EACH (node, sample)
+			strlist_add_once(&wave.nodes, json_string_value(node));
+	}
+	run_wave(t, &wave);
+}
+
+/* --- all of it ---------------------------------------------------------------------------- */
+
+JSON_MASK(tested_status_mask, {"conditions", NULL}, {"addresses", NULL}, {"networks", NULL});
+JSON_MASK(tested_node_mask, {"metadata", &name_mask}, {"status", &tested_status_mask});
+JSON_MASK(driver_name_mask, {"driverName", NULL});
+JSON_MASK(tested_config_mask, {"metadata", &name_mask}, {"spec", &driver_name_mask},
+	{"status", &tested_status_mask});
+JSON_MASK(tested_group_mask, {"spec", NULL}, {"status", &tested_status_mask});
+
+static int read_networks(struct cluster_test *t, struct err *err)
+{
+	relay_read_lists(t->lists, N_TEST_LISTS);
+	for (int i = TEST_NODES; i <= TEST_CLUSTER_CONFIGS; i++)
+		if (t->lists[i].err.kind != ERR_NONE &&
+			(i != TEST_CLUSTER_CONFIGS || t->lists[i].err.kind != ERR_NOT_FOUND)) {
+			*err = t->lists[i].err;
+			return -1;
+		}
+	choose_samples(t);
+	if (t->choice->node && !json_object_get(t->drivers, t->choice->node))
+		return err_set(err, ERR_NOT_FOUND,
+			"no node %.100s is Ready and has a configuration of netclaim",
+			t->choice->node);
+	return test_choice_check(t->choice, t->networks, err);
+}
+
+json_t *cluster_test(const struct test_choice *choice, struct err *err)
+{
+	json_auto_t *nodes = json_object(), *networks = json_object(), *drivers = json_object();
+	struct cluster_test t = {
+		.choice = choice,
+		.lists =
+			{
+				[TEST_NODES] = {.path = PATH_NODES, .mask = &tested_node_mask},
+				[TEST_NODE_CONFIGS] = {.path = PATH_NODE_CONFIGS,
+					.mask = &tested_config_mask},
+				[TEST_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
+					.mask = &tested_group_mask},
+			},
+		.nodes = nodes,
+		.networks = networks,
+		.drivers = drivers,
+	};
+
+	if (read_networks(&t, err) == 0) {
+		t.rows = json_array();
+		run_waves(&t);
+	}
+	relay_lists_fini(t.lists, N_TEST_LISTS);
+	return t.rows;
+}

@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/relay/own_pods.h"
+
+#include <poll.h>
+
+#include "common/kube/objects/node_config.h"
+#include "common/record/json_member.h"
+#include "statctl/relay/relay.h"
+
+#define PAUSE_MS       250
+#define EVENTS_MS      2000  /* most pods run by then, and their Events are not read */
+#define UNSCHEDULED_MS 15000 /* the scheduler may have to learn of the claim first */
+#define START_MS       90000 /* a node may have to pull the image */
+
+JSON_MASK(pod_metadata_mask, {"name", NULL}, {"uid", NULL});
+JSON_MASK(pod_status_mask, {"phase", NULL}, {"message", NULL}, {"conditions", NULL},
+	{"containerStatuses", NULL});
+JSON_MASK(pod_mask, {"metadata", &pod_metadata_mask}, {"status", &pod_status_mask});
+JSON_MASK(pods_mask, {"items", &pod_mask});
+JSON_MASK(event_mask, {"involvedObject", NULL}, {"reason", NULL}, {"message", NULL});
+JSON_MASK(events_mask, {"items", &event_mask});
+
+static const json_t *find_own_pod(const json_t *pods, unsigned number)
+{
+	cleanup_free char *suffix = xasprintf("-%u", number);
+
+	JSON_FOR_EACH (pod, json_object_get(pods, "items"))
+		if (str_has_suffix(object_name(pod), suffix))
+			return pod;
+	return NULL;
+}
+
+/* The message of the pod's Event with the first of these reasons that it has, or NULL. The claim has the pod's name. */
+static const char *find_event(
+	const json_t *events, const json_t *pod, const char *const *reasons)
+{
+	for (; *reasons; reasons++)
+		JSON_FOR_EACH (event, json_object_get(events, "items"))
+			if (str_equal(text_at(event, "reason"), *reasons) &&
+				str_equal(text_at(json_object_get(event, "involvedObject"),
+						  "name"),
+					object_name(pod)))
+				return text_at(event, "message");
+	return NULL;
+}
+
+/* Returns NULL while the pod may still start. The caller frees the result. */
+static char *why_not_started(const json_t *pod, const json_t *events, uint64_t waited_ms)
+{
+	static const char *const refusals[] = {"PrepareFailed", "AttachFailed", NULL};
+	static const char *const delays[] = {"PrepareWaiting", "FailedPrepareDynamicResources",
+		"FailedCreatePodSandBox", "Failed", NULL};
+	static const char *const hopeless[] = {"ImagePullBackOff", "InvalidImageName",
+		"ErrImageNeverPull", "CreateContainerError"};
+	const json_t *status = json_object_get(pod, "status"),
+		     *scheduled = find_condition(status, "PodScheduled");
+	const json_t *state = json_object_get(
+		json_array_get(json_object_get(status, "containerStatuses"), 0), "state");
+	const json_t *waiting = json_object_get(state, "waiting"),
+		     *ended = json_object_get(state, "terminated");
+	const char *event = find_event(events, pod, refusals);
+
+	if (!pod)
+		return xstrdup("the pod was deleted");
+	if (event)
+		return xstrdup(event);
+	if (ended || str_equal(text_at(status, "phase"), "Failed"))
+		return xasprintf("the pod has ended: %s",
+			*text_at(ended, "message") ? text_at(ended, "message")
+			: *text_at(status, "message")
+				? text_at(status, "message")
+				: "check that its image is that of netclaim 0.6.0 or later, for this node's architecture");
+	if (str_is_one_of(text_at(waiting, "reason"), hopeless, ARRAY_SIZE(hopeless)))
+		return xasprintf(
+			"%s: %s", text_at(waiting, "reason"), text_at(waiting, "message"));
+	if (waited_ms >= UNSCHEDULED_MS && str_equal(text_at(scheduled, "status"), "False"))
+		return xasprintf("the pod is not scheduled: %s", text_at(scheduled, "message"));
+	if (waited_ms < START_MS)
+		return NULL;
+	event = find_event(events, pod, delays);
+	return xasprintf("the pod has not started within %d s%s%s", START_MS / 1000,
+		event ? ": " : "", event ? event : "");
+}
+
+/* Returns the number of pods that may still start. */
+static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waited_ms)
+{
+	json_auto_t *found = NULL, *events = NULL;
+	struct err err, ignored;
+	size_t n_open = 0;
+
+	relay_send("pods");
+	if (waited_ms >= EVENTS_MS)
+		relay_send("events");
+	found = relay_receive_json(&pods_mask, &err);
+	if (waited_ms >= EVENTS_MS)
+		events = relay_receive_json(&events_mask, &ignored);
+	for (size_t i = 0; i < n; i++) {
+		const json_t *pod = find_own_pod(found, pods[i]->number);
+
+		if (pods[i]->runs || pods[i]->failure)
+			continue;
+		pods[i]->runs =
+			str_equal(text_at(json_object_get(pod, "status"), "phase"), "Running");
+		if (!pods[i]->runs)
+			pods[i]->failure = found ? why_not_started(pod, events, waited_ms)
+						 : xstrdup(err.message);
+		n_open += !pods[i]->runs && !pods[i]->failure;
+	}
+	return n_open;
+}
+
+void own_pods_start(struct own_pod *const *pods, size_t n)
+{
+	static unsigned last_number;
+	const uint64_t began_ms = now_ms();
+	size_t n_open = 0;
+	struct err err;
+
+	for (size_t i = 0; i < n; i++) {
+		pods[i]->number = ++last_number;
+		if (pods[i]->class)
+			relay_send("test-pod %u %s %s", pods[i]->number, pods[i]->node,
+				pods[i]->class);
+		else
+			relay_send("plan-pod %u %s", pods[i]->number, pods[i]->node);
+	}
+	for (size_t i = 0; i < n; i++) {
+		cleanup_buf struct buf reply = BUF_INIT;
+
+		if (relay_receive(&reply, &err) < 0)
+			pods[i]->failure =
+				xasprintf("the pod cannot be created: %s", err.message);
+		n_open += !pods[i]->failure;
+	}
+	while (n_open > 0) {
+		relay_progress("waiting for %zu of %zu pods to start", n_open, n);
+		(void)poll(NULL, 0, PAUSE_MS);
+		n_open = look_at_pods(pods, n, now_ms() - began_ms);
+	}
+}
+
+void own_pods_ask(struct own_pod *const *pods, const json_t *const *requests, size_t n)
+{
+	struct err err;
+
+	for (size_t i = 0; i < n; i++) {
+		cleanup_free char *text = requests[i]
+						  ? allocated(json_dumps(requests[i],
+							    JSON_COMPACT | JSON_ENSURE_ASCII))
+						  : NULL;
+
+		if (text && !pods[i]->failure)
+			relay_send("ask %u %s", pods[i]->number, text);
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!requests[i] || pods[i]->failure)
+			continue;
+		json_decref(pods[i]->answer);
+		pods[i]->answer = relay_receive_json(NULL, &err);
+		if (!pods[i]->answer)
+			pods[i]->failure =
+				xasprintf("statctl has failed in the pod: %s", err.message);
+	}
+}
+
+void own_pods_delete(void)
+{
+	cleanup_buf struct buf reply = BUF_INIT;
+	struct err err;
+
+	relay_progress("deleting the pods");
+	relay_send("clean");
+	if (relay_receive(&reply, &err) < 0)
+		relay_progress("the pods are not gone yet: %s", err.message);
+}
+
+void own_pod_fini(struct own_pod *pod)
+{
+	free(pod->class);
+	free(pod->failure);
+	json_decref(pod->answer);
+}

@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/summary/archive.h"
+
+#include "common/record/json_member.h"
+#include "statctl/relay/relay.h"
+#include "statctl/summary/summary.h"
+
+#define DIRECTORY "netclaim-report/"
+#define REMOVED   "(removed)"
+#define SECRET    "stable_secret" /* the sysctl */
+#define MAX_NODES 10
+#define BLOCK     512 /* of tar */
+
+/* --- tar ---------------------------------------------------------------------------------- */
+
+/* The header has the format ustar of POSIX. A name is cut at the 100 bytes that it allows. */
+static void put_file(const char *name, const char *data, size_t len)
+{
+	static const char padding[BLOCK];
+	char header[BLOCK] = {0};
+	unsigned sum = 0;
+
+	(void)snprintf(header, 100, DIRECTORY "%.83s", name);
+	(void)snprintf(header + 100, 48, "0000644%c0000000%c0000000%c%011zo%c%011llo", 0, 0, 0,
+		len, 0, (unsigned long long)(wall_ms() / 1000));
+	memset(header + 148, ' ', 8);
+	header[156] = '0';
+	memcpy(header + 257,
+		"ustar\0"
+		"00",
+		8);
+	for (size_t i = 0; i < sizeof(header); i++)
+		sum += (unsigned char)header[i];
+	(void)snprintf(header + 148, 7, "%06o", sum & 0777777);
+	(void)fwrite(header, 1, sizeof(header), stdout);
+	(void)fwrite(data, 1, len, stdout);
+	(void)fwrite(padding, 1, -len % BLOCK, stdout);
+}
+
+static void put_end(void)
+{
+	static const char end[2 * BLOCK];
+
+	(void)fwrite(end, 1, sizeof(end), stdout);
+}
+
+/* --- secrets ------------------------------------------------------------------------------ */
+
+/* kubectl's annotation repeats the whole object. Messages may quote the sysctl with its value. */
+/* NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
+static void remove_secrets(json_t *tree)
+{
+	static const char *const keys[] = {"ipam", SECRET, "env",
+		"kubectl.kubernetes.io/last-applied-configuration", "managedFields"};
+
+	if (json_is_string(tree) && strstr(json_string_value(tree), SECRET))
+		(void)json_string_set(tree, REMOVED);
+	JSON_FOR_EACH (element, tree)
+		remove_secrets((json_t *)(uintptr_t)element);
+	JSON_FOR_EACH_MEMBER (key, value, tree)
+		if (str_is_one_of(key, keys, ARRAY_SIZE(keys)))
+			(void)json_object_set_new(tree, key, json_string(REMOVED));
+		else
+			remove_secrets((json_t *)(uintptr_t)value);
+}
+
+/* Takes the tree. */
+static void put_tree(const char *name, json_t *tree)
+{
+	cleanup_free char *text = NULL;
+
+	remove_secrets(tree);
+	text = allocated(json_dumps(tree, JSON_INDENT(2) | JSON_ENCODE_ANY));
+	put_file(name, text, strlen(text));
+	json_decref(tree);
+}
+
+static void put_log(const char *name, char *text)
+{
+	cleanup_buf struct buf clean = BUF_INIT;
+
+	for (const char *line; (line = strsep(&text, "\n"));)
+		buf_printf(&clean, "%s%s", strstr(line, SECRET) ? REMOVED : line,
+			text ? "\n" : "");
+	put_file(name, clean.data ? clean.data : "", clean.len);
+}
+
+/* --- the lists of a cluster --------------------------------------------------------------- */
+
+#define ITEMS_PER_FILE 200 /* so that statctl holds little at a time */
+
+struct archived_list {
+	const char *name, *driver_name;
+	json_t *items;
+	unsigned n_files;
+};
+
+static void flush_items(struct archived_list *list)
+{
+	cleanup_free char *name = xasprintf("%s-%u.json", list->name, ++list->n_files);
+
+	put_tree(name, take_ptr(list->items));
+	list->items = json_array();
+}
+
+static void add_item(void *ctx, const json_t *item)
+{
+	struct archived_list *list = ctx;
+
+	(void)json_array_append_new(list->items, json_deep_copy(item));
+	if (json_array_size(list->items) == ITEMS_PER_FILE)
+		flush_items(list);
+}
+
+/* Removes the elements of a list that name another driver, directly or under "opaque". Returns how many are left. */
+static size_t keep_own(json_t *list, const char *driver_name)
+{
+	for (size_t i = json_array_size(list); i-- > 0;) {
+		const json_t *element = json_array_get(list, i),
+			     *opaque = json_object_get(element, "opaque");
+
+		if (!str_equal(text_at(opaque ? opaque : element, "driver"), driver_name))
+			(void)json_array_remove(list, i);
+	}
+	return json_array_size(list);
+}
+
+static void add_claim(void *ctx, const json_t *item)
+{
+	const struct archived_list *list = ctx;
+	json_auto_t *claim = json_deep_copy(item);
+	const json_t *wanted = json_at(claim, "spec", "devices"),
+		     *allocated =
+			     json_object_get(json_at(claim, "status", "allocation"), "devices");
+	size_t n_own = keep_own(json_object_get(wanted, "config"), list->driver_name) +
+		       keep_own(json_object_get(allocated, "results"), list->driver_name);
+
+	(void)keep_own(json_object_get(allocated, "config"), list->driver_name);
+	(void)keep_own(json_at(claim, "status", "devices"), list->driver_name);
+	JSON_FOR_EACH (request, json_object_get(wanted, "requests"))
+		n_own += str_has_suffix(
+			text_at(json_object_get(request, "exactly"), "deviceClassName"),
+			list->driver_name);
+	if (n_own > 0)
+		add_item(ctx, claim);
+}
+
+JSON_MASK(plain_metadata_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
+	{"generation", NULL}, {"creationTimestamp", NULL}, {"deletionTimestamp", NULL},
+	{"labels", NULL});
+JSON_MASK(plain_mask, {"metadata", &plain_metadata_mask}, {"spec", NULL}, {"status", NULL});
+JSON_MASK(node_spec_mask, {"taints", NULL}, {"unschedulable", NULL});
+JSON_MASK(node_status_mask, {"conditions", NULL}, {"nodeInfo", NULL}, {"addresses", NULL});
+JSON_MASK(archived_node_mask, {"metadata", &plain_metadata_mask}, {"spec", &node_spec_mask},
+	{"status", &node_status_mask});
+JSON_MASK(archived_event_mask, {"involvedObject", NULL}, {"reason", NULL}, {"message", NULL},
+	{"eventTime", NULL}, {"reportingInstance", NULL});
+
+static void put_list(const char *name, const char *path, const struct json_mask *mask,
+	const char *driver_name)
+{
+	struct archived_list to = {name, driver_name, json_array(), 0};
+	struct relay_list list = {.path = path,
+		.mask = mask,
+		.each = str_equal(path, PATH_CLAIMS) ? add_claim : add_item,
+		.ctx = &to};
+
+	relay_progress("reading %s", name);
+	relay_read_lists(&list, 1);
+	if (list.err.kind != ERR_NONE)
+		(void)json_array_append_new(
+			to.items, json_pack("{ss}", "notRead", list.err.message));
+	if (json_array_size(to.items) > 0)
+		flush_items(&to);
+	json_decref(to.items);
+	relay_lists_fini(&list, 1);
+}
+
+/* --- the nodes of a cluster --------------------------------------------------------------- */
+
+static const char *const node_commands[] = {"status", "pools", "devices", "allocations"};
+
+static void put_node(const json_t *pod, const char *directory, bool has_statctl)
+{
+	const json_t *containers = json_at(pod, "spec", "containers");
+	const size_t n_commands = has_statctl ? ARRAY_SIZE(node_commands) : 0;
+	struct err err;
+
+	relay_progress("reading the state and the logs of %s", directory);
+	for (size_t i = 0; i < n_commands; i++)
+		relay_send("node %s %s", object_name(pod), node_commands[i]);
+	JSON_FOR_EACH (container, containers)
+		relay_send("log %s %s", object_name(pod), text_at(container, "name"));
+	for (size_t i = 0; i < n_commands; i++) {
+		cleanup_free char *name =
+			xasprintf("%.60s/%s.json", directory, node_commands[i]);
+		json_t *tree = relay_receive_json(NULL, &err);
+
+		put_tree(name, tree ? tree : json_pack("{ss}", "notRead", err.message));
+	}
+	JSON_FOR_EACH (container, containers) {
+		cleanup_free char *name =
+			xasprintf("%.60s/%.16s.log", directory, text_at(container, "name"));
+		cleanup_buf struct buf text = BUF_INIT;
+
+		(void)relay_receive(&text, &err);
+		put_log(name, text.data);
+	}
+}
+
+/* Keeps MAX_NODES pods, of which those that are not ready come first. */
+static void choose_pod(void *chosen, const json_t *pod)
+{
+	(void)json_array_insert_new(
+		chosen, object_is_ready(pod) ? json_array_size(chosen) : 0, json_shared(pod));
+	(void)json_array_remove(chosen, MAX_NODES);
+}
+
+static void put_nodes(const char *only_node)
+{
+	cleanup_free char *path = xasprintf(PATH_DAEMON_PODS "%s%s",
+		only_node ? "&fieldSelector=spec.nodeName=" : "", only_node ? only_node : "");
+	json_auto_t *chosen = json_array();
+	struct relay_list lists[] = {
+		{.path = path, .mask = &plain_mask, .each = choose_pod, .ctx = chosen},
+		{.path = "/api/v1/pods?labelSelector=app.kubernetes.io/name=netclaim-operator",
+			.mask = &plain_mask}};
+
+	relay_read_lists(lists, ARRAY_SIZE(lists));
+	JSON_FOR_EACH (pod, chosen) {
+		cleanup_free char *directory = xasprintf(
+			"nodes/%s", text_at(json_object_get(pod, "spec"), "nodeName"));
+		cleanup_free char *name = xasprintf("%.60s/pod.json", directory);
+
+		put_tree(name, json_deep_copy(pod));
+		put_node(pod, directory, true);
+	}
+	JSON_FOR_EACH (pod, lists[1].items)
+		put_node(pod, object_name(pod), false);
+	relay_lists_fini(lists, ARRAY_SIZE(lists));
+}
+
+void archive_of_cluster(const char *driver_name, const char *only_node)
+{
+	cleanup_free char *slices = xasprintf(
+		"/apis/resource.k8s.io/v1/resourceslices?fieldSelector=spec.driver=%s%s%s",
+		driver_name, only_node ? ",spec.nodeName=" : "", only_node ? only_node : "");
+	cleanup_free char *events =
+		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
+
+	put_tree("summary.json", summary_make(driver_name));
+	put_list("daemonsets", PATH_DAEMON_SETS, &plain_mask, driver_name);
+	put_list("clusterconfigs", PATH_CLUSTER_CONFIGS, &plain_mask, driver_name);
+	put_list("nodeconfigs", PATH_NODE_CONFIGS, &plain_mask, driver_name);
+	put_list("nodes", PATH_NODES, &archived_node_mask, driver_name);
+	put_list("resourceslices", slices, &plain_mask, driver_name);
+	put_list("resourceclaims", PATH_CLAIMS, &plain_mask, driver_name);
+	put_list("events", events, &archived_event_mask, driver_name);
+	put_nodes(only_node);
+	put_end();
+}
+
+/* --- a host ------------------------------------------------------------------------------- */
+
+int archive_of_host(struct statctl *s, struct err *err)
+{
+	static const enum api_method methods[] = {
+		API_STATUS, API_POOLS, API_TABLE_LIST, API_HISTORY};
+
+	for (size_t i = 0; i < ARRAY_SIZE(methods); i++) {
+		const struct api_method_info *info = api_method_info(methods[i]);
+		cleanup_free char *name = xasprintf("%s.json", info->name);
+		cleanup_free void *result = xcalloc(1, info->result->size);
+
+		if (statctl_call(s, methods[i],
+			    methods[i] == API_TABLE_LIST ? &(struct table_list){0} : NULL,
+			    result, err) < 0)
+			return -1;
+		put_tree(name, rec_encode(info->result, result));
+		rec_fini(info->result, result);
+	}
+	put_end();
+	return 0;
+}

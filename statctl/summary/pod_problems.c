@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/summary/pod_problems.h"
+
+#include <time.h>
+
+#include "common/kube/objects/node_config.h"
+#include "common/record/json_member.h"
+#include "statctl/relay/relay.h"
+
+#define MAX_LISTED 100
+#define SLOW_S     60 /* a pod that has been Pending for so long has a problem */
+
+JSON_MASK(owner_mask, {"namespace", NULL}, {"name", NULL}, {"creationTimestamp", NULL});
+JSON_MASK(requests_mask, {"requests", NULL});
+JSON_MASK(claim_spec_mask, {"devices", &requests_mask});
+JSON_MASK(result_mask, {"driver", NULL}, {"adminAccess", NULL});
+JSON_MASK(results_mask, {"results", &result_mask});
+JSON_MASK(allocation_mask, {"devices", &results_mask});
+JSON_MASK(device_status_mask, {"driver", NULL}, {"conditions", NULL});
+JSON_MASK(claim_status_mask, {"allocation", &allocation_mask}, {"reservedFor", &owner_mask},
+	{"devices", &device_status_mask});
+JSON_MASK(claim_mask, {"metadata", &owner_mask}, {"spec", &claim_spec_mask},
+	{"status", &claim_status_mask});
+JSON_MASK(container_mask, {"resources", NULL});
+JSON_MASK(pod_spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask},
+	{"resourceClaims", NULL});
+JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL});
+JSON_MASK(pending_mask, {"metadata", &owner_mask}, {"spec", &pod_spec_mask},
+	{"status", &pending_status_mask});
+
+const struct json_mask *const pod_problems_claim_mask = &claim_mask,
+			      *const pod_problems_pod_mask = &pending_mask;
+
+void pod_problems_init(struct pod_problems *p, const char *driver_name)
+{
+	*p = (struct pod_problems){
+		driver_name, json_object(), json_object(), json_object(), json_array()};
+}
+
+/* The caller frees the result. */
+static char *full_name(const json_t *object, const char *name)
+{
+	return xasprintf(
+		"%s/%s", text_at(json_object_get(object, "metadata"), "namespace"), name);
+}
+
+static void add_problem(
+	struct pod_problems *p, const char *pod, const char *reason, const char *message)
+{
+	cleanup_free char *text = xasprintf("%s%s%s", reason, *message ? ": " : "", message);
+
+	str_sanitize(text);
+	if (!json_object_get(p->problems, pod))
+		(void)json_object_set_new(p->problems, pod, json_string(text));
+}
+
+/* --- claims ------------------------------------------------------------------------------- */
+
+/* Some conditions are True with a reason that names a flaw. A pod that only starts counts when it has been Pending for long. */
+static bool is_problem(const json_t *condition)
+{
+	static const char *const flaws[] = {"Impaired", "AddressConflict", "LeaseLost"},
+				 *const of_start[] = {"NotAttached", "NotPrepared"};
+	const char *reason = text_at(condition, "reason");
+
+	if (str_is_one_of(reason, of_start, ARRAY_SIZE(of_start)))
+		return false;
+	return str_equal(text_at(condition, "status"), "False") ||
+	       str_is_one_of(reason, flaws, ARRAY_SIZE(flaws)) ||
+	       str_has_suffix(reason, "Outdated");
+}
+
+void pod_problems_add_claim(void *ctx, const json_t *claim)
+{
+	struct pod_problems *p = ctx;
+	const json_t *status = json_object_get(claim, "status");
+	cleanup_free char *name = full_name(claim, object_name(claim));
+	cleanup_free char *pod = full_name(claim,
+		text_at(json_array_get(json_object_get(status, "reservedFor"), 0), "name"));
+	bool is_ours = false, has_device = false;
+
+	JSON_FOR_EACH (request, json_object_get(json_at(claim, "spec", "devices"), "requests"))
+		is_ours |= str_has_suffix(
+			text_at(json_object_get(request, "exactly"), "deviceClassName"),
+			p->driver_name);
+	JSON_FOR_EACH (
+		result, json_object_get(json_at(status, "allocation", "devices"), "results"))
+		has_device |= str_equal(text_at(result, "driver"), p->driver_name) &&
+			      !json_is_true(json_object_get(result, "adminAccess"));
+	if (is_ours || has_device)
+		(void)json_object_set_new(p->wanted, name, json_true());
+	if (!has_device || json_array_size(json_object_get(status, "reservedFor")) == 0)
+		return;
+	(void)json_object_set_new(p->served, pod, json_true());
+	JSON_FOR_EACH (device, json_object_get(status, "devices"))
+		JSON_FOR_EACH (condition, json_object_get(device, "conditions"))
+			if (str_equal(text_at(device, "driver"), p->driver_name) &&
+				is_problem(condition))
+				add_problem(p, pod, text_at(condition, "reason"),
+					text_at(condition, "message"));
+}
+
+/* --- Pending pods ------------------------------------------------------------------------- */
+
+void pod_problems_add_pending(void *ctx, const json_t *pod)
+{
+	struct pod_problems *p = ctx;
+
+	(void)json_array_append_new(p->pending, json_shared(pod));
+}
+
+static bool names_network(const struct pod_problems *p, const json_t *containers)
+{
+	JSON_FOR_EACH (container, containers)
+		JSON_FOR_EACH_MEMBER (
+			resource, amount, json_at(container, "resources", "limits"))
+			if (strstr(resource, p->driver_name))
+				return true;
+	return false;
+}
+
+static bool names_claim(const struct pod_problems *p, const json_t *pod, const json_t *claims)
+{
+	JSON_FOR_EACH (claim, claims) {
+		cleanup_free char *name = full_name(pod, text_at(claim, "resourceClaimName"));
+
+		if (json_object_get(p->wanted, name))
+			return true;
+	}
+	return false;
+}
+
+static bool is_slow(const json_t *pod)
+{
+	struct tm created = {0};
+
+	return strptime(text_at(json_object_get(pod, "metadata"), "creationTimestamp"),
+		       "%Y-%m-%dT%H:%M:%SZ", &created) &&
+	       wall_ms() / 1000 - timegm(&created) >= SLOW_S;
+}
+
+/* A pod whose sandbox is ready waits for something else, such as its image. */
+static void judge_pending(struct pod_problems *p, const json_t *pod)
+{
+	const json_t *spec = json_object_get(pod, "spec"),
+		     *status = json_object_get(pod, "status"),
+		     *scheduled = find_condition(status, "PodScheduled");
+	cleanup_free char *name = full_name(pod, object_name(pod));
+
+	if (!names_network(p, json_object_get(spec, "containers")) &&
+		!names_network(p, json_object_get(spec, "initContainers")) &&
+		!names_claim(p, pod, json_object_get(spec, "resourceClaims")) &&
+		!names_claim(p, pod, json_object_get(status, "resourceClaimStatuses")))
+		return;
+	if (str_equal(text_at(scheduled, "status"), "False"))
+		add_problem(p, name, "not scheduled", text_at(scheduled, "message"));
+	else if (is_slow(pod) &&
+		 !str_equal(
+			 text_at(find_condition(status, "PodReadyToStartContainers"), "status"),
+			 "True"))
+		add_problem(p, name, "it has waited for its node for more than a minute", "");
+}
+
+json_t *pod_problems_end(struct pod_problems *p)
+{
+	json_t *listed = json_array(), *result;
+
+	JSON_FOR_EACH (pod, p->pending)
+		judge_pending(p, pod);
+	JSON_FOR_EACH_MEMBER (pod, problem, p->problems)
+		if (json_array_size(listed) < MAX_LISTED)
+			(void)json_array_append_new(
+				listed, json_pack("{ss so}", "pod", pod, "problem",
+						json_shared(problem)));
+	result = json_pack("{sI sI so}", "withDevices", (json_int_t)json_object_size(p->served),
+		"withProblems", (json_int_t)json_object_size(p->problems), "problems", listed);
+	json_decref(p->served);
+	json_decref(p->wanted);
+	json_decref(p->problems);
+	json_decref(p->pending);
+	return result;
+}

@@ -1,0 +1,304 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. So a healthy
+ * cluster costs no list with an item for each node. NodeConfigs are read only where no ClusterConfig exists, and netclaim's
+ * pods only if some are not ready.
+ */
+#include "statctl/summary/summary.h"
+
+#include "common/kube/objects/node_config.h"
+#include "common/record/json_member.h"
+#include "statctl/relay/relay.h"
+#include "statctl/summary/pod_problems.h"
+
+#define RESULT_IN_PROGRESS "in-progress"
+
+enum {
+	OF_DAEMON_SETS,
+	OF_OPERATOR,
+	OF_CLUSTER_CONFIGS,
+	OF_CLAIMS,
+	OF_PENDING,
+	N_FIRST_LISTS,
+	OF_DAEMON_PODS = N_FIRST_LISTS,
+	OF_NODE_CONFIGS,
+	N_SUMMARY_LISTS
+};
+
+static json_t *make_part(const char *result, const char *fmt, ...)
+	__attribute__((format(printf, 2, 3)));
+
+static json_t *make_part(const char *result, const char *fmt, ...)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	str_sanitize(text.data);
+	return json_pack("{ss ss}", "result", result, "message", text.data);
+}
+
+static int number_at(const json_t *object, const char *outer, const char *inner)
+{
+	return (int)json_integer_value(json_at(object, outer, inner));
+}
+
+/* --- daemons ------------------------------------------------------------------------------ */
+
+static int sum_of(const json_t *daemon_sets, const char *field)
+{
+	int sum = 0;
+
+	JSON_FOR_EACH (set, daemon_sets)
+		sum += number_at(set, "status", field);
+	return sum;
+}
+
+static bool has_unready_daemons(const json_t *daemon_sets)
+{
+	return sum_of(daemon_sets, "numberReady") <
+	       sum_of(daemon_sets, "desiredNumberScheduled");
+}
+
+static void add_unready_pod(void *nodes, const json_t *pod)
+{
+	if (!object_is_ready(pod) && *text_at(json_object_get(pod, "spec"), "nodeName"))
+		(void)json_array_append_new(
+			nodes, json_string(text_at(json_object_get(pod, "spec"), "nodeName")));
+}
+
+/* The readiness probe of netclaim's pod is `statctl status`. */
+static json_t *judge_daemons(const struct relay_list *sets, const json_t *unready)
+{
+	const int wanted = sum_of(sets->items, "desiredNumberScheduled"),
+		  updated = sum_of(sets->items, "updatedNumberScheduled");
+	cleanup_free char *names = format_names(unready),
+			  *update = xasprintf("; an update has reached %d", updated);
+	json_t *part;
+
+	if (sets->err.kind != ERR_NONE)
+		return make_part(RESULT_NOT_CHECKED, "%s", sets->err.message);
+	part = make_part(updated < wanted                   ? RESULT_IN_PROGRESS
+			 : has_unready_daemons(sets->items) ? RESULT_BAD
+							    : RESULT_GOOD,
+		"ready on %d of %d node%s%s%s%s", sum_of(sets->items, "numberReady"), wanted,
+		plural((size_t)wanted), *names ? ", not on " : "", names,
+		updated < wanted ? update : "");
+	(void)json_object_update_new(part,
+		json_pack("{si si so}", "nodes", wanted, "ready",
+			sum_of(sets->items, "numberReady"), "notReady", json_shared(unready)));
+	return part;
+}
+
+/* --- ClusterConfigs ----------------------------------------------------------------------- */
+
+static json_t *judge_rollout(const json_t *config, bool has_operator)
+{
+	const json_t *status = json_object_get(config, "status"),
+		     *rollout = find_condition(status, CONDITION_ROLLOUT);
+	const int selected = number_at(status, "nodes", "selected");
+	const char *message = text_at(rollout, "message"), *name = object_name(config);
+
+	if (!has_operator)
+		return make_part(RESULT_BAD,
+			"netclaim-operator does not run, so nodes get no changes and no addresses, and the rest may be out of date");
+	if (!rollout || !json_equal(json_object_get(status, "observedGeneration"),
+				json_at(config, "metadata", "generation")))
+		return make_part(RESULT_IN_PROGRESS,
+			"the operator has not processed ClusterConfig %s yet", name);
+	if (selected == 0)
+		return make_part(RESULT_BAD,
+			"ClusterConfig %s selects no node: check its nodeSelector", name);
+	if (str_equal(text_at(rollout, "status"), "True"))
+		return make_part(RESULT_GOOD, "ClusterConfig %s is rolled out to %d node%s%s%s",
+			name, selected, plural((size_t)selected), *message ? "; " : "",
+			message);
+	if (str_equal(text_at(rollout, "reason"), "InProgress"))
+		return make_part(RESULT_IN_PROGRESS,
+			"ClusterConfig %s has reached %d of %d nodes%s%s", name,
+			number_at(status, "nodes", "updated"), selected, *message ? "; " : "",
+			message);
+	return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
+}
+
+/* During a rollout, a new network is offered nowhere at first. */
+static json_t *judge_network(const json_t *status, bool is_settled)
+{
+	const json_t *lacking = json_array_get(json_at(status, "nodes", "notOffering"), 0);
+	const char *problem =
+		json_string_value(json_array_get(json_object_get(status, "problems"), 0));
+	cleanup_free char *text = lacking ? xasprintf("%s: %s", text_at(lacking, "node"),
+						    text_at(lacking, "reason"))
+					  : xstrdup_opt(problem);
+	const int offering = number_at(status, "nodes", "offering");
+	json_int_t n_free = -1;
+
+	JSON_FOR_EACH (family, json_object_get(status, "addresses"))
+		n_free = n_free < 0 ? json_integer_value(json_object_get(family, "free"))
+				    : MIN(n_free, json_integer_value(
+							  json_object_get(family, "free")));
+	if (text)
+		str_sanitize(text);
+	return json_pack("{ss ss si si so* sI ss*}", "name", text_at(status, "name"), "result",
+		offering > 0 ? RESULT_GOOD
+		: is_settled ? RESULT_BAD
+			     : RESULT_IN_PROGRESS,
+		"selected", number_at(status, "nodes", "selected"), "offering", offering,
+		"freeAddresses", n_free < 0 ? NULL : json_integer(n_free), "podsWaiting",
+		json_integer_value(json_object_get(status, "podsWaiting")), "problem", text);
+}
+
+static void add_cluster_configs(json_t *summary, const struct relay_list *lists)
+{
+	const json_t *deployment = json_array_get(lists[OF_OPERATOR].items, 0);
+
+	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items) {
+		json_t *rollout =
+			judge_rollout(config, !deployment || number_at(deployment, "status",
+								     "availableReplicas") > 0);
+
+		(void)json_array_append_new(json_object_get(summary, "rollouts"), rollout);
+		JSON_FOR_EACH (network, json_at(config, "status", "networks"))
+			(void)json_array_append_new(json_object_get(summary, "networks"),
+				judge_network(network, !str_equal(text_at(rollout, "result"),
+							       RESULT_IN_PROGRESS)));
+	}
+}
+
+/* --- NodeConfigs that were made by hand --------------------------------------------------- */
+
+/* Builds what the operator would write into status.networks. */
+static void count_network(json_t *networks, const json_t *network, const char *node)
+{
+	const char *name = text_at(network, "name"), *problem = text_at(network, "problem");
+	json_t *nodes;
+
+	if (!json_object_get(networks, name))
+		(void)json_object_set_new(networks, name,
+			json_pack("{ss s{s[]}}", "name", name, "nodes", "notOffering"));
+	nodes = json_at(networks, name, "nodes");
+	(void)json_object_set_new(nodes, "selected",
+		json_integer(json_integer_value(json_object_get(nodes, "selected")) + 1));
+	(void)json_object_set_new(nodes, "offering",
+		json_integer(
+			json_integer_value(json_object_get(nodes, "offering")) + !*problem));
+	if (*problem)
+		(void)json_array_append_new(json_object_get(nodes, "notOffering"),
+			json_pack("{ss ss}", "node", node, "reason", problem));
+}
+
+/* NULL if the node runs its configuration, apart from networks and addresses that it lacks. */
+static const json_t *find_failed_condition(const json_t *status)
+{
+	const json_t *accepted = find_condition(status, CONDITION_ACCEPTED),
+		     *applied = find_condition(status, "Applied");
+	const char *reason = text_at(applied, "reason");
+
+	if (str_equal(text_at(accepted, "status"), "False"))
+		return accepted;
+	return str_equal(text_at(applied, "status"), "False") &&
+			       !str_equal(reason, REASON_LACKS_NETWORK) &&
+			       !str_equal(reason, REASON_NO_ADDRESSES)
+		       ? applied
+		       : NULL;
+}
+
+static void add_node_configs(json_t *summary, const struct relay_list *list)
+{
+	json_auto_t *networks = json_object();
+	const size_t n = json_array_size(list->items);
+	const json_t *first = NULL;
+	size_t n_failed = 0;
+
+	JSON_FOR_EACH (config, list->items) {
+		const json_t *status = json_object_get(config, "status");
+
+		n_failed += find_failed_condition(status) != NULL;
+		first = first || !find_failed_condition(status) ? first : config;
+		JSON_FOR_EACH (
+			network, json_object_get(find_condition(status, CONDITION_OFFERED),
+					 CONDITION_NETWORKS))
+			count_network(networks, network, object_name(config));
+	}
+	JSON_FOR_EACH_MEMBER (name, network, networks)
+		(void)json_array_append_new(
+			json_object_get(summary, "networks"), judge_network(network, true));
+	(void)json_array_append_new(json_object_get(summary, "rollouts"),
+		list->err.kind != ERR_NONE
+			? make_part(RESULT_NOT_CHECKED, "%s", list->err.message)
+		: first ? make_part(RESULT_BAD,
+				  "%zu of %zu NodeConfigs are not applied, such as that of %s: %s",
+				  n_failed, n, object_name(first),
+				  text_at(find_failed_condition(
+						  json_object_get(first, "status")),
+					  "message"))
+			: make_part(RESULT_GOOD,
+				  "there is no ClusterConfig; %zu node%s a NodeConfig, and none reports a failure",
+				  n, n == 1 ? " has" : "s have"));
+}
+
+/* --- all of it ---------------------------------------------------------------------------- */
+
+JSON_MASK(generation_mask, {"name", NULL}, {"generation", NULL});
+JSON_MASK(status_only_mask, {"metadata", &generation_mask}, {"status", NULL});
+JSON_MASK(conditions_mask, {"conditions", NULL});
+JSON_MASK(node_name_mask, {"nodeName", NULL});
+JSON_MASK(readiness_mask, {"metadata", &generation_mask}, {"spec", &node_name_mask},
+	{"status", &conditions_mask});
+
+json_t *summary_make(const char *driver_name)
+{
+	json_auto_t *unready = json_array();
+	struct pod_problems pods;
+	struct relay_list lists[N_SUMMARY_LISTS] = {
+		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},
+		[OF_OPERATOR] = {.path = PATH_OPERATOR, .mask = &status_only_mask},
+		[OF_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
+			.mask = &status_only_mask},
+		[OF_CLAIMS] = {.path = PATH_CLAIMS,
+			.mask = pod_problems_claim_mask,
+			.each = pod_problems_add_claim,
+			.ctx = &pods},
+		[OF_PENDING] = {.path = "/api/v1/pods?fieldSelector=status.phase=Pending",
+			.mask = pod_problems_pod_mask,
+			.each = pod_problems_add_pending,
+			.ctx = &pods},
+		[OF_DAEMON_PODS] = {.path = NULL,
+			.mask = &readiness_mask,
+			.each = add_unready_pod,
+			.ctx = unready},
+		[OF_NODE_CONFIGS] = {.path = NULL, .mask = &readiness_mask},
+	};
+	const struct err *unread;
+	json_t *summary;
+
+	pod_problems_init(&pods, driver_name);
+	relay_read_lists(lists, N_FIRST_LISTS);
+	lists[OF_DAEMON_PODS].path =
+		has_unready_daemons(lists[OF_DAEMON_SETS].items) ? PATH_DAEMON_PODS : NULL;
+	lists[OF_NODE_CONFIGS].path = json_array_size(lists[OF_CLUSTER_CONFIGS].items) == 0
+					      ? PATH_NODE_CONFIGS
+					      : NULL;
+	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
+	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
+		judge_daemons(&lists[OF_DAEMON_SETS], unready), "rollouts", "networks", "pods",
+		pod_problems_end(&pods));
+	unread = &lists[lists[OF_CLAIMS].err.kind != ERR_NONE ? OF_CLAIMS : OF_PENDING].err;
+	if (unread->kind != ERR_NONE)
+		(void)json_object_set_new(json_object_get(summary, "pods"), "notChecked",
+			json_string(unread->message));
+	if (lists[OF_NODE_CONFIGS].path)
+		add_node_configs(summary, &lists[OF_NODE_CONFIGS]);
+	add_cluster_configs(summary, lists);
+	relay_lists_fini(lists, N_SUMMARY_LISTS);
+	return summary;
+}
+
+bool summary_has_problem(const json_t *summary)
+{
+	return str_equal(text_at(json_object_get(summary, "daemons"), "result"), RESULT_BAD) ||
+	       json_find_by(json_object_get(summary, "rollouts"), "result", RESULT_BAD) ||
+	       json_find_by(json_object_get(summary, "networks"), "result", RESULT_BAD);
+}

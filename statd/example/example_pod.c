@@ -1,0 +1,308 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/example/example_pod.h"
+
+#include "common/kube/documents/json_hash.h"
+#include "statd/addresses/link_sysctls.h"
+#include "statd/claims/claim.h"
+#include "statd/example/example_claim.h"
+
+enum example_step {
+	TRY_NAMESPACE,
+	TRY_SOCKET,
+	TRY_FILTER,
+	TRY_LINK,
+	TRY_SYSCTLS,
+	TRY_GUARD,
+	TRY_UP,
+	TRY_END
+};
+
+struct example_pod {
+	struct example_node node;
+	const struct manager_type *manager;
+	struct alloc_row row;
+	struct packet_filter packets; /* of the pool */
+	bool has_anti_spoofing;
+	bool has_own_mtu; /* the user wrote the MTU as the network's field mtu */
+	enum example_step step;
+	int fds[2]; /* the namespace, and a rtnetlink socket in it */
+	struct rpc_pending *call;
+	example_done *done;
+	void *ctx;
+};
+
+/* --- the device --------------------------------------------------------------------------- */
+
+/* The first one, or the first free one, whose link is on the host. NULL if the network has none. */
+static const struct device_row *find_device(
+	const struct example_node *node, const struct network *network, bool prefers_free)
+{
+	const struct device_row *first = NULL;
+
+	TABLE_FOR_EACH (at, node->tables->devices) {
+		const struct device_row *row = device_row_of(at);
+
+		if (!str_equal(row->pool, network->name))
+			continue;
+		if (!prefers_free || !table_index_first(node->tables->allocations,
+					     ALLOC_BY_DEVICE, row->name))
+			return row;
+		first = first ? first : row;
+	}
+	return first;
+}
+
+static int plan_example(const struct example_node *node, const struct network *network,
+	const struct device_row *device, struct alloc_row *ret, struct err *err)
+{
+	const struct node_config_spec *spec = &node->config->spec;
+	const struct example_claim claim = {spec, pool_find(&spec->pools, network->name),
+		manager_type_parse(device->manager), device->device, true};
+
+	return example_claim_plan(&claim, ret, err);
+}
+
+/* The attributes have the parent's name and MTU. They stay the same while a pod has the device. */
+uint64_t example_pod_inputs(const struct example_node *node, const struct network *network)
+{
+	const struct device_row *device = find_device(node, network, false);
+	json_auto_t *inputs = NULL;
+	struct alloc_row row = {0};
+	struct err err;
+
+	if (!device)
+		return 0;
+	inputs = json_pack("[o o* o]", rec_encode(&rec_network, network),
+		device->device->attributes ? packed_open(device->device->attributes) : NULL,
+		plan_example(node, network, device, &row, &err) < 0
+			? json_string(err.message)
+			: rec_encode(&rec_device_config, row.config));
+	rec_fini(&rec_alloc_row, &row);
+	return json_hash(inputs);
+}
+
+const char *example_pod_fault(const struct example_node *node, const struct network *network)
+{
+	const char *first = NULL;
+
+	TABLE_FOR_EACH (at, node->tables->devices) {
+		const struct device_row *row = device_row_of(at);
+		const char *fault = NULL;
+
+		if (!str_equal(row->pool, network->name))
+			continue;
+		LIST_FOR_EACH (const struct device_fault, each, &row->faults)
+			fault = !fault && each->effect.v != TAINT_NONE ? each->message : fault;
+		if (!fault)
+			return NULL;
+		first = first ? first : fault;
+	}
+	return first;
+}
+
+/* --- the result --------------------------------------------------------------------------- */
+
+/* Names the field as it stands in the network, and leaves out the cure for a claim. The caller frees the result. */
+static char *describe_failure(const struct example_pod *p, const struct err *err)
+{
+	static const char mtu[] = "interface.mtu";
+	const char *cure = strstr(err->message, CURE_OF_SETTING);
+	cleanup_free char *cause = xmemdup0(err->message,
+		cure ? (size_t)(cure - err->message) - strlen(". ") : strlen(err->message));
+	const char *path =
+		cause + (str_has_prefix(cause, "parameters.") ? strlen("parameters.") : 0);
+
+	if (p->has_own_mtu && str_has_prefix(path, mtu))
+		return xasprintf("no pod can start: mtu%s", path + strlen(mtu));
+	return xasprintf("no pod can start: %s%s",
+		str_has_prefix(path, "interface.") || path != cause ? "parameters." : "", path);
+}
+
+static void end_example(
+	struct example_pod *p, enum example_result result, const struct err *err)
+{
+	cleanup_free char *why = result == EXAMPLE_FAILS ? describe_failure(p, err)
+				 : err                   ? xstrdup(err->message)
+							 : NULL;
+	example_done *done = p->done;
+	void *ctx = p->ctx;
+
+	if (why)
+		str_sanitize(why);
+	example_pod_cancel(p);
+	done(ctx, result, why);
+}
+
+void example_pod_cancel(struct example_pod *p)
+{
+	if (!p)
+		return;
+	if (p->call)
+		rpc_cancel(p->call);
+	close_fd(&p->fds[0]);
+	close_fd(&p->fds[1]);
+	rec_fini(&rec_alloc_row, &p->row);
+	rec_fini(&rec_packet_filter, &p->packets);
+	free(p);
+}
+
+/* --- the calls ---------------------------------------------------------------------------- */
+
+static void take_step(struct example_pod *p);
+
+static struct rpc_conn *conn_of_step(const struct example_pod *p)
+{
+	return p->node.conn(
+		p->node.ctx, p->step == TRY_LINK || p->step == TRY_UP ? p->manager : NULL);
+}
+
+static void on_step_done(void *ctx, const struct err *err, const void *result, int *fds)
+{
+	struct example_pod *p = ctx;
+
+	p->call = NULL;
+	if (err) {
+		const bool is_refusal = p->step > TRY_SOCKET && conn_of_step(p) &&
+					err->kind != ERR_BUSY && err->kind != ERR_DEADLINE &&
+					err->kind != ERR_NO_METHOD;
+
+		end_example(p, is_refusal ? EXAMPLE_FAILS : EXAMPLE_UNKNOWN, err);
+		return;
+	}
+	if (p->step <= TRY_SOCKET)
+		p->fds[p->step] = take_fd(&fds[0]);
+	p->step = p->step == TRY_LINK && !((const struct device_try_result *)result)->has_link.v
+			  ? TRY_END
+			  : p->step + 1;
+	take_step(p);
+}
+
+static void call_peer(struct example_pod *p, enum api_method method, const void *request)
+{
+	p->call = rpc_start(
+		p->node.loop, conn_of_step(p), method, request, p->fds, 0, on_step_done, p);
+}
+
+static void add_addresses_of(const struct device_config *config, struct strlist *to)
+{
+	LIST_FOR_EACH (
+		const struct address_option, address, &config_interface(config)->addresses)
+		strlist_add(to, address->address->text);
+}
+
+static void try_filter(struct example_pod *p, const char *if_name)
+{
+	struct packet_filter filters[2];
+	struct netns_filter request = {.name = if_name, .filters.v = filters};
+
+	if (packet_filter_field(&p->packets))
+		filters[request.filters.n++] = p->packets;
+	if (packet_filter_field(&p->row.config->packets))
+		filters[request.filters.n++] = p->row.config->packets;
+	strlist_add(&request.links, if_name);
+	add_addresses_of(p->row.config, &request.addresses);
+	if (request.filters.n > 0)
+		call_peer(p, API_NETNS_FILTER, &request);
+	strlist_fini(&request.links);
+	strlist_fini(&request.addresses);
+}
+
+/* If a DHCP server, a plugin or the claim provides addresses, the routes that need them cannot be tried. */
+static bool has_all_addresses(const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	return options->addresses.n > 0 && options->addressing.v != ADDRESSING_DHCP &&
+	       (!options->address_pool || config_has_origin(config, ORIGIN_RANGE));
+}
+
+static void try_link(struct example_pod *p, const char *if_name)
+{
+	struct device_attach request =
+		attach_request(p->step == TRY_UP ? ATTACH_BRING_UP : ATTACH_ENTER);
+	struct bare_config bare;
+	struct device_alloc alloc = {.device = p->row.prepared,
+		.claim_uid = p->row.claim_uid,
+		.config = has_all_addresses(p->row.config)
+				  ? p->row.config
+				  : config_without_addresses(p->row.config, &bare)};
+
+	if (p->step == TRY_LINK)
+		attach_keep_down(&request);
+	request.allocation = &alloc;
+	request.if_name = if_name;
+	request.sandbox_id = p->row.claim_uid;
+	call_peer(p, API_DEVICE_TRY, &request);
+}
+
+static void try_sysctls(struct example_pod *p, const char *if_name)
+{
+	struct netns_sysctl request = {.if_name = if_name};
+
+	link_sysctls(p->row.config, &request);
+	if (request.settings.n > 0)
+		call_peer(p, API_NETNS_SYSCTL, &request);
+	free(request.settings.v);
+}
+
+static void try_guard(struct example_pod *p, const char *if_name)
+{
+	struct netns_guard request = {.if_name = if_name, .anti_spoofing = {true, true}};
+
+	add_addresses_of(p->row.config, &request.addresses);
+	if (p->has_anti_spoofing)
+		call_peer(p, API_NETNS_GUARD, &request);
+	strlist_fini(&request.addresses);
+}
+
+/* Makes the call of the next step that this pod needs. */
+static void take_step(struct example_pod *p)
+{
+	const char *if_name =
+		p->row.config ? plan_if_name(p->row.config, p->row.prepared) : NULL;
+
+	for (; p->step < TRY_END; p->step++) {
+		if (p->step == TRY_NAMESPACE)
+			call_peer(p, API_NETNS_CREATE, &(struct empty){0});
+		else if (p->step == TRY_SOCKET)
+			call_peer(p, API_NETNS_SOCKET,
+				&(struct netns_socket){.protocol = {NETNS_ROUTE, true}});
+		else if (p->step == TRY_FILTER)
+			try_filter(p, if_name);
+		else if (p->step == TRY_SYSCTLS)
+			try_sysctls(p, if_name);
+		else if (p->step == TRY_GUARD)
+			try_guard(p, if_name);
+		else
+			try_link(p, if_name);
+		if (p->call)
+			return;
+	}
+	end_example(p, EXAMPLE_STARTS, NULL);
+}
+
+/* --- the start ---------------------------------------------------------------------------- */
+
+void example_pod_start(const struct example_node *node, const struct network *network,
+	example_done *done, void *ctx, struct example_pod **ret)
+{
+	const struct device_row *device = find_device(node, network, true);
+	const struct pool *pool = pool_find(&node->config->spec.pools, network->name);
+	struct example_pod *p = NEW(struct example_pod, .node = *node,
+		.manager = manager_type_parse(device->manager),
+		.has_anti_spoofing = pool->anti_spoofing.v,
+		.has_own_mtu = !config_interface(network->pool.parameters)->mtu.set,
+		.fds = {-1, -1}, .done = done, .ctx = ctx);
+	struct err err;
+
+	*ret = p;
+	rec_copy(&rec_packet_filter, &p->packets, &pool->packets);
+	if (plan_example(node, network, device, &p->row, &err) < 0) {
+		end_example(p, EXAMPLE_FAILS, &err);
+		return;
+	}
+	if (config_driver(p->row.config) || p->row.config->bond || p->row.multus ||
+		!plan_if_name(p->row.config, p->row.prepared))
+		p->step = TRY_END;
+	take_step(p);
+}

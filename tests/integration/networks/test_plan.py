@@ -1,0 +1,265 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A node's example pods, and `statctl plan`. Real pods are the measure of both."""
+
+import json
+import os
+import random
+import subprocess
+
+import pytest
+
+import small_kernel
+from planning_node import BRIDGE, JUMBO, SMALL, UNPLUGGED, PlanningNode, config_of
+from procs import BUILD, STATD_USER, children_of, wait_for
+from world import LAN_SUBNETS, ROUTER, UPLINK, configure
+from world_node import PORT, PORT_ADDRESS
+
+pytestmark = pytest.mark.needs_root
+
+LAN = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.209"}
+
+
+@pytest.fixture
+def node(procs, rundir, world):
+    return PlanningNode(procs, rundir, world)
+
+
+def reasons(network):
+    return " ".join(group["reason"] for group in network["nodes"]["notOffering"])
+
+
+MISTAKES = {
+    "mtu": ({"parameters": {"interface": {"mtu": 9000}}}, "parameters.interface.mtu: 9000 is more"),
+    "short mtu": ({"mtu": 9000}, f"start: mtu: 9000 is more than the 1500 of parent {UPLINK}"),
+    "sysctl": ({"parameters": {"interfaceSysctlIPv4": {"arp_ignor": "1"}}}, "no such sysctl"),
+    "value": ({"parameters": {"interfaceSysctlIPv4": {"rp_filter": "on"}}}, 'rp_filter = "on"'),
+    "parent": ({"parent": "eth9"}, "parent eth9: the node has no interface"),
+    "carrier": ({"parent": UNPLUGGED}, f"parent {UNPLUGGED} has no carrier"),
+    "no bridge": ({"type": "bridge", "parent": UPLINK}, "bridge"),
+    "adapter": ({"type": "sriov", "parent": "ens9*"}, "no physical function with SR-IOV matches"),
+    "mtu of a vf": ({"type": "sriov", "parent": PORT, "mtu": 65536}, "mtu"),
+}
+
+
+@pytest.mark.parametrize("mistake", MISTAKES)
+def test_plan_and_statd_name_the_same_cause(node, mistake):
+    fields, cause = MISTAKES[mistake]
+    before = node.kernel_state()
+    done = node.plan(LAN | fields)
+    assert done.returncode == 4 and cause in done.stdout, done.stdout + done.stderr
+    assert "lan: new; 0 of 1 node can offer it" in done.stdout
+    assert node.kernel_state() == before
+    node.start(LAN | fields)
+    assert cause in node.wait_unavailable("lan")
+    assert node.start_pod("lan").returncode != 0
+
+
+def test_devices_stay_offered_for_a_claim_that_overrides_the_setting(node):
+    node.start(LAN | {"mtu": 9000, "count": 2})
+    node.wait_note("network lan: no pod can start: mtu: 9000")
+    assert len(node.offered()) == 2
+    assert node.run(node.world.pod(), {"interface": {"mtu": 1400}}, "true").returncode == 0
+
+
+def test_example_follows_the_parent(node):
+    node.start(LAN | {"mtu": 9000})
+    node.wait_unavailable("lan")
+    node.host.ip(f"link set {UPLINK} mtu 9000")
+    wait_for(lambda: not node.why_unavailable("lan"), 4, "the network, before a timer's retry")
+    node.host.ip(f"link set {UPLINK} mtu 1400")
+    assert "the 1400 of parent" in node.wait_unavailable("lan")
+
+
+@pytest.mark.parametrize("kind, fields", [("macvlan", {}), ("vlan", {"vlan": 20})])
+def test_kernel_without_the_module(node, tmp_path, kind, fields):
+    node.configure(config_of([LAN | fields]))
+    node.start_statd("--standalone", hook=False)
+    node.start_daemon("netnsd")
+    node._start("dmgr-macvlan", via=node.host.inside(*small_kernel.without(tmp_path, kind)))
+    node.wait_ready()
+    assert f"the node's kernel has no {kind}" in node.wait_unavailable("lan")
+
+
+def test_example_sends_no_packet_and_leaves_no_namespace(node, world):
+    def received():
+        link = json.loads(world.peer.ip(f"-j -s link show far-{JUMBO}"))[0]
+        return link["stats64"]["rx"]["packets"]
+
+    before, descriptors = received(), []
+    node.start(LAN | {"parent": JUMBO, "gateway": ROUTER[0]}, {"name": "last", "mtu": 9000})
+    node.wait_unavailable("last")
+    assert (node.why_unavailable("lan"), received()) == (None, before)
+    for process in node.daemons.values():
+        directory = f"/proc/{process.pid}/fd"
+        descriptors += [os.readlink(f"{directory}/{name}") for name in os.listdir(directory)]
+    own = os.readlink(f"/proc/{node.running('netnsd').pid}/ns/net")
+    assert {name for name in descriptors if name.startswith("net:")} <= {own}
+
+
+def test_plan_leaves_the_links_of_the_running_manager(node, procs):
+    """A manager deletes the link for hostAccess when no network has that setting."""
+    node.start(LAN | {"hostAccess": True})
+    hold(node, procs, "lan")
+    before = node.kernel_state()
+    assert any(link["ifname"].startswith("nc") for link in before[0])
+    assert node.planned({"name": "other"})["other"]["result"] == "good"
+    assert node.kernel_state() == before
+
+
+def test_plan_creates_no_vfs_and_brings_no_port_up(node):
+    node.tree.pf("0000:5e:00.0", "port1", total=4)
+    node.world.cable("port1")
+    before = node.kernel_state()
+    [network] = node.planned({"name": "fast", "type": "sriov", "parent": "port1"}).values()
+    [unsure] = network["nodes"]["notChecked"]
+    assert network["result"] == "not-checked" and "would be" in unsure["reason"]
+    assert (node.tree.dir("0000:5e:00.0") / "sriov_numvfs").read_text().strip() == "0"
+    assert (node.tree.dir(PORT_ADDRESS) / "sriov_numvfs").read_text().strip() == "2"
+    assert node.kernel_state() == before
+
+
+def test_daemons_of_a_killed_plan_end(node):
+    path = node.directory / "many.json"
+    path.write_text(json.dumps(config_of({"name": f"n{i}", "count": 1} for i in range(250))))
+    argv = node.host.inside(BUILD / "statctl", "--runtime-dir", node.runtime_dir, "plan", path)
+    with subprocess.Popen(argv, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as plan:
+
+        def is_trying():
+            names = os.listdir(directory := f"/proc/{plan.pid}/fd")
+            return any(os.path.exists(f"{directory}/{n}/") or is_netns(directory, n) for n in names)
+
+        wait_for(is_trying, 10, "the first example pod")
+        assert len(children_of(plan.pid)) == 2
+        plan.kill()
+        plan.communicate(timeout=10)  # the daemons have its standard error
+
+
+def is_netns(directory, name):
+    try:
+        return os.readlink(f"{directory}/{name}").startswith("net:")
+    except FileNotFoundError:
+        return False
+
+
+# --- running pods
+
+
+def hold(node, procs, network, name="web"):
+    options = "--runtime-dir", node.runtime_dir, "--statd-user", STATD_USER, "--name", name
+    more = "--network", network, "--netns", node.world.pod().path
+    procs.start("netclaim-run", *options, *more, via=node.host.inside(), name=f"run-{name}")
+    wait_for(lambda: any(row.get("State") == "attached" for row in node.rows()), 10, node.rows)
+
+
+CHANGES = {
+    "route": ({"routes": [{"destination": "10.5.0.0/16", "gateway": ROUTER[0]}]}, "changing", 0),
+    "sysctl": ({"parameters": {"interfaceSysctlIPv4": {"rp_filter": "2"}}}, "changing", 0),
+    "parent": ({"parent": JUMBO}, "keepingOldSettings", 0),
+    "name in the pod": ({"parameters": {"podIfName": "lan0"}}, "keepingOldSettings", 0),
+    "count": ({"count": 9}, None, 0),
+    "mtu": ({"mtu": 9000}, "notStartingAgain", 4),
+    "limits": ({"limits": [{"namespaces": ["team"]}]}, "notStartingAgain", 4),
+    "renamed": ({"name": "office"}, "notStartingAgain", 4),
+}
+
+
+def test_what_a_change_does_to_running_pods(node, procs):
+    node.start(LAN)
+    hold(node, procs, "lan")
+    assert node.planned(LAN)["lan"]["change"] == "unchanged"
+    for name, (fields, effect, status) in CHANGES.items():
+        done = node.plan(LAN | fields, more=["-o", "json"])
+        [network] = [n for n in json.loads(done.stdout)["networks"] if n["name"] == "lan"]
+        affected = {key: pods for key, pods in network["pods"].items() if pods}
+        assert affected == ({effect: ["netclaim-run/web"]} if effect else {}), name
+        assert network["change"] == ("removed" if name == "renamed" else "changed"), name
+        assert done.returncode == status, name
+    said = node.plan(LAN | CHANGES["sysctl"][0] | {"parent": JUMBO}).stdout
+    assert "lan: changed (parent and parameters.interfaceSysctlIPv4.rp_filter)" in said
+    assert "1 running pod would keep the old parent until restarted: netclaim-run/web" in said
+
+
+def test_pods_of_a_macvlan_keep_ipvlan_from_their_parent(node, procs):
+    node.start(LAN)
+    hold(node, procs, "lan")
+    network = node.planned(LAN | {"type": "ipvlan"})["lan"]
+    assert network["result"] == "bad" and "macvlan" in reasons(network), network
+
+
+def test_file_with_a_mistake(node):
+    done = node.plan(LAN | {"gateway": "10.8.0.1"})
+    assert (done.returncode, done.stdout) == (1, "") and "gateway" in done.stderr
+
+
+# --- the property
+
+SETTINGS = [
+    *({"parent": name} for name in (JUMBO, JUMBO, SMALL, UNPLUGGED, "eth9", BRIDGE, "member0")),
+    *({"mtu": mtu} for mtu in (576, 1280, 1500, 1501, 9000, 9001)),
+    {"type": "bridge", "parent": BRIDGE},
+    {"type": "ipvlan", "parent": JUMBO},
+    {"type": "sriov", "parent": PORT},
+    {"mode": "private"},
+    {"vlan": 20},
+    {"shared": True},
+    {"hostAccess": True},
+    {"gateway": ROUTER[0]},
+    {"ranges": [{"subnet": "fd00:77::/64"}]},
+    {"routes": [{"destination": "10.5.0.0/16", "gateway": ROUTER[0]}]},
+    {"routes": [{"destination": "10.5.0.0/16", "gateway": "10.99.0.1"}]},
+    {"routes": [{"destination": "fd00:5::/64", "gateway": "fd00:77::1"}]},
+    {"ingress": [{"ports": [{"port": 80}]}]},
+    {"antiSpoofing": True},
+    {"advertisedRoutes": True},
+    {"discovery": True},
+]
+PARAMETERS = [
+    *(
+        {"interfaceSysctlIPv4": {name: "1"}}
+        for name in ("arp_ignore", "arp_ignor", "mc_forwarding")
+    ),
+    *({"interfaceSysctlIPv6": {"mtu": value}} for value in ("1280", "1000", "4000")),
+    {"interfaceSysctlIPv6": {"accept_ra": "never"}},
+    {"interfaceSysctlIPv6": {"disable_ipv6": "1"}},
+    {"interface": {"vrf": {"name": "blue", "table": 7}}},
+    {"interface": {"gsoMaxSize": 20000}},
+    {"interface": {"addrGenMode": "none"}},
+    {"rules": [{"priority": 100, "source": LAN_SUBNETS[0], "table": 9}]},
+    {"neighbors": [{"destination": "192.0.2.77", "hardwareAddr": "02:00:00:00:00:77"}]},
+]
+
+
+def is_valid(networks):
+    argv, text = [BUILD / "statctl", "check", "-"], json.dumps(config_of(networks))
+    done = subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
+    return done.returncode == 0
+
+
+def random_networks(chance):
+    networks = []
+    while len(networks) < 8:
+        first = 20 + 10 * len(networks)
+        network = {"name": f"n{len(networks)}", "count": 1, "subnet": LAN_SUBNETS[0]}
+        network |= {"range": f"192.0.2.{first}-{first + 5}"}
+        for fields in chance.sample(SETTINGS, chance.randrange(4)):
+            network |= fields
+        for parameters in chance.sample(PARAMETERS, chance.randrange(3)):
+            network["parameters"] = network.get("parameters", {}) | parameters
+        networks += [network] if is_valid([*networks, network]) else []
+    return networks
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("PLAN_SEEDS", "5"))))
+def test_pod_starts_if_and_only_if_the_plan_accepts_its_network(node, seed):
+    networks = random_networks(random.Random(seed))
+    configure(node.world.peer, f"link set far-{PORT} up")
+    planned = node.planned(*networks)
+    node.start(*networks)
+    for network in networks:
+        name, done = network["name"], node.start_pod(network["name"])
+        said = f"{network}\nplan: {planned[name]['nodes']}\npod: {done.stderr}"
+        assert planned[name]["result"] == ("bad" if done.returncode else "good"), said
+        if done.returncode:
+            node.wait_unavailable(name)
+        else:
+            assert node.why_unavailable(name) is None, said
