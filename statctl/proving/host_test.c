@@ -27,7 +27,7 @@ static char *read_from_start(int fd)
 }
 
 /* Its standard input, output and error are files in memory, so neither process can block the other. */
-static void run_agent(const char *runtime_dir, struct trial *trial)
+static void run_agent(const struct statctl *s, struct trial *trial)
 {
 	static const char request[] = "{\"fullSize\": true}";
 	cleanup_close int in = memfd_create("in", MFD_CLOEXEC),
@@ -35,8 +35,12 @@ static void run_agent(const char *runtime_dir, struct trial *trial)
 			  errors = memfd_create("errors", MFD_CLOEXEC);
 	cleanup_free char *run = program_path("netclaim-run"), *self = program_path("statctl"),
 			  *answer = NULL, *said = NULL;
+	cleanup_free char *statd_user =
+		s->conn ? xasprintf("--statd-user=%u", rpc_conn_peer(s->conn)->uid)
+			: xstrdup("--statd-user=netclaim");
 	const char *argv[] = {run, "--quiet", "--name=netclaim-test", "--runtime-dir",
-		runtime_dir, "--network", trial->network, "--", self, "agent", NULL};
+		s->runtime_dir, statd_user, "--network", trial->network, "--", self, "agent",
+		NULL};
 	posix_spawn_file_actions_t actions;
 	int status = 0, rc;
 	pid_t child;
@@ -73,7 +77,7 @@ static json_t *test_pool(const struct statctl *s, const char *node, const json_t
 	trial.why_no_peer = "a host without Kubernetes knows no other node";
 	if (!trial.skipped) {
 		relay_progress("testing network %s", trial.network);
-		run_agent(s->runtime_dir, &trial);
+		run_agent(s, &trial);
 	}
 	row = trial_judge(&trial);
 	trial_fini(&trial);

@@ -51,7 +51,7 @@ class PlanningNode(Machine):
     def plan(self, *networks, more=()):
         path = self.directory / "planned.json"
         path.write_text(json.dumps(config_of(networks)))
-        return self.on_host("statctl", "plan", path, "--sysfs-root", self.tree.root, *more)
+        return self.on_host("statctl", "plan", path, "--sysfs-root", self.tree.path, *more)
 
     def planned(self, *networks):
         """The JSON of each network, by its name."""
