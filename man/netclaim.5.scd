@@ -159,6 +159,10 @@ _parent_
 _vlan_
 	The VLAN of the network's pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
 
+_mtu_
+	The MTU of the pods' interfaces, from 68 to 65535 and at most the MTU of the parent. The field stands for
+	_parameters.interface.mtu_. A network that has both must give them the same value.
+
 _count_
 	The number of devices on a node. The default is 64. If the networks would then exceed the node's limit of
 	4096 devices, they get equal shares of the devices that are left. Not for _nic_.

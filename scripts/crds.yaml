@@ -53,6 +53,7 @@ fields:
   networks.exclude: {bounds: [maxItems]}
   networks.name: {bounds: [maxLength], pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"}
   networks.vlan: {bounds: [minimum, maximum]}
+  networks.mtu: {bounds: [minimum, maximum]}
   networks.count: {bounds: [minimum, maximum]}
   networks.limits.vlans: {items: {description: A VLAN or a range., x-kubernetes-int-or-string: true}}
   # Some parameters have several forms, which a definition cannot describe. The node checks them.

@@ -926,6 +926,12 @@ spec:
                     mode:
                       description: Mode of macvlan or ipvlan; default bridge or l2.
                       type: string
+                    mtu:
+                      description: MTU of its pods' interfaces, short for parameters.interface.mtu; at most that
+                        of the parent.
+                      type: integer
+                      minimum: 68
+                      maximum: 65535
                     name:
                       description: Name by which pods ask for it, also of its pool and its address pool; unique
                         on a node.

@@ -12,7 +12,15 @@
 {{- if and $definition .Values.nodeConfig.nodesViaEth0 (not (contains "\"nodesViaEth0\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's CRDs would drop nodesViaEth0: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
+{{- /* Routes have had an mtu for longer, so a search for the name would not do. */}}
+{{- $hasMTU := false }}
+{{- range dig "spec" "versions" list $definition }}
+{{- $hasMTU = or $hasMTU (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "spec" "properties" "networks" "items" "properties" "mtu" false .) }}
+{{- end }}
 {{- range .Values.networks }}
+{{- if and $definition .mtu (not $hasMTU) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop mtu: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
 {{- if and $definition (or .nodeSelector .exclude .address) (not (contains "\"exclude\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop nodeSelector, exclude and address: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}

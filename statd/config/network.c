@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The fields of a network, and what one network cannot have together. */
+#include <inttypes.h>
 #include <string.h>
 
 #include "common/kube/objects/network_addresses.h"
@@ -97,6 +98,16 @@ static int check_parameters(const struct network *n, struct err *err)
 			strmap_get(&c->sysctl_ipv6, "accept_ra")))
 		return err_set(err, ERR_INVALID,
 			"routerAdvertisements: cannot be false with addressing SLAAC or the sysctl accept_ra in parameters: remove one of them");
+	if (n->mtu.set && config_interface(c)->mtu.set &&
+		config_interface(c)->mtu.v != n->mtu.v)
+		return err_set(err, ERR_INVALID,
+			"mtu: is %" PRId64 ", but parameters.interface.mtu is %" PRId64
+			": remove one of them",
+			n->mtu.v, config_interface(c)->mtu.v);
+	if (n->mtu.set && config_driver(c))
+		return err_set(err, ERR_INVALID,
+			"mtu: a device on %s has no interface: remove mtu, and set the MTU in the pod's program",
+			c->driver);
 	if (c->vlan.set || (c->vf && c->vf->vlan.set))
 		return err_field(err, "parameters.vlan: write it beside the network's name");
 	if (config_driver(c) && (n->subnet || n->address || n->addresses.ranges.n ||
@@ -172,6 +183,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"the node's interface: a name, a pattern or a MAC address. Default for macvlan and ipvlan: that of the default route"),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
 		"VLAN of all its pods; unset: none"),
+	REC_INT(struct network, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
+		"MTU of its pods' interfaces, short for parameters.interface.mtu; at most that of the parent"),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
 		"devices on a node, by default 64; with sriov and infiniband the VFs of each adapter, by default those that it has, or 8"),
 	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,

@@ -250,6 +250,8 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 	if (has_stable_mac(n) && !config_mac(n->pool.parameters) &&
 		!json_object_get(interface, "stableMAC"))
 		(void)json_object_set_new(interface, "stableMAC", json_true());
+	if (n->mtu.set)
+		json_copy_member(interface, x->written, "mtu");
 	if (address_pool && !given->address_pool)
 		(void)json_object_set_new(interface, "addressPool", json_string(address_pool));
 	if (n->router_advertisements.set && !n->router_advertisements.v)

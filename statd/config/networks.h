@@ -33,7 +33,7 @@ struct network {
 	char *name;
 	struct REC_ENUM_OF(enum network_type) type;
 	char *parent;
-	struct rec_int vlan, count;
+	struct rec_int vlan, mtu, count;
 	struct rec_bool shared;
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;

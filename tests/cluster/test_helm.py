@@ -67,17 +67,18 @@ def test_fields_that_the_definitions_of_0_5_would_drop(shell):
         "--set image.repository=example.com/netclaim -f k8s/lan/values.yaml"
     )
     settings = {
-        "nodeConfig.nodesViaEth0": "would drop nodesViaEth0",
-        "networks[0].discovery": "would drop discovery and advertisedRoutes",
-        "networks[0].advertisedRoutes": "would drop discovery and advertisedRoutes",
+        "nodeConfig.nodesViaEth0=true": "would drop nodesViaEth0",
+        "networks[0].discovery=true": "would drop discovery and advertisedRoutes",
+        "networks[0].advertisedRoutes=true": "would drop discovery and advertisedRoutes",
+        "networks[0].mtu=1400": "network lan: the cluster's CRDs would drop mtu",
     }
     apply = "kubectl apply --server-side --force-conflicts -f"
     shell(f"{apply} {releases.released('0.5.0').source}/k8s/crds")
     shell(install)
     for setting, complaint in settings.items():
-        assert complaint in shell(f"! {install} --set '{setting}=true' 2>&1")
+        assert complaint in shell(f"! {install} --set '{setting}' 2>&1")
     shell(f"{apply} k8s/crds")
-    shell(install + "".join(f" --set '{setting}=true'" for setting in settings))
+    shell(install + "".join(f" --set '{setting}'" for setting in settings))
 
 
 def test_rendered_manifests(shell, tmp_path):

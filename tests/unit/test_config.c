@@ -493,7 +493,7 @@ static const char network_examples[] =
 	" 'mode': ['vepa', {}], 'hostAccess': [true, {}], 'resourceName': ['a.com/b', {}],"
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
-	" 'definitions': [['default/lan'], {}],"
+	" 'definitions': [['default/lan'], {}], 'mtu': [9000, {}],"
 	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
 	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";
 

@@ -184,6 +184,14 @@ def test_final_address_pool(node):
             Use(node, "lan-1", parameters).prepare()
 
 
+@needs_root
+@pytest.mark.parametrize("also", [{}, {"parameters": {"interface": {"mtu": 1400}}}])
+def test_mtu(node, also):
+    start(node, LAN | {"mtu": 1400} | also)
+    with Use(node, "lan-0", None) as use:
+        assert link_in(use.pod)["mtu"] == 1400 and reaches(use.pod, ROUTER[0])
+
+
 # --- files
 
 NET = "spec:\n  networks:\n    - name: lan\n"
@@ -243,7 +251,16 @@ MISTAKES = [
     (NET + "      mode: l3\n", "6: spec.networks[0]: mode: l3 is a mode of ipvlan"),
     (NET + "      mode: bridged\n", "7: spec.networks[0].mode: "),
     (NET + "      memlockLimit: 64m\n", "7: spec.networks[0].memlockLimit: must be unlimited"),
-    (NET + "      mtu: 9000\n", "7: spec.networks[0].mtu: "),
+    (NET + "      mtu: 20\n", "7: spec.networks[0].mtu: "),
+    (
+        NET + "      mtu: 9000\n      parameters: {interface: {mtu: 1400}}\n",
+        "6: spec.networks[0]: mtu: is 9000, but parameters.interface.mtu is 1400",
+    ),
+    (
+        NET + "      type: nic\n      parent: a\n      mtu: 9000\n"
+        "      parameters: {driver: vfio-pci}\n",
+        "6: spec.networks[0]: mtu: a device on vfio-pci has no interface",
+    ),
     (
         NET + "      parameters: {vf: {trust: true}}\n",
         "6: spec.networks[0]: parameters.vf: is for VFs",
