@@ -378,6 +378,11 @@ statd uses them instead of creating its own.
 
 # FILES
 
+_/run/netclaim/start-failure_
+	The error that ended statd's last start, such as a mistake in the configuration. *statctl*(1) and
+	*netclaim-run*(1) show it until statd starts or the configuration file changes. The file has mode 0640
+	and the group of _query.sock_.
+
 _/run/netclaim/state_
 	The state directory (*--state-dir*). It records which devices this node has prepared,
 	which pods have them, and how to restore their settings. It survives a restart of any

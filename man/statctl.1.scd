@@ -34,6 +34,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- _not configured_: the cluster has no configuration for this node, so the node offers
 	  no devices.
 
+	If statd's last start has failed, the command shows that error instead, and exits with 1.
+
 	A table shows each daemon with its state, the time of the last change, its process ID
 	and user ID, the number of unanswered calls, and details. If the daemon's last
 	registration failed, the details give the reason.

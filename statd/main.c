@@ -2,6 +2,7 @@
 /* statd: manages the devices and allocations of a node. */
 #include "common/base/daemon.h"
 #include "common/base/privileges.h"
+#include "common/base/start_failure.h"
 #include "common/base/util.h"
 #include "statd/check.h"
 #include "statd/cluster/cluster_id.h"
@@ -86,6 +87,19 @@ static int confine(const struct statd *s, const struct privileges *privileges, s
 		err);
 }
 
+/* Leaves the cause of a failure for statctl. */
+static int open_as(struct statd *s, uv_loop_t *loop, const struct statd_options *o,
+	struct identity *who, struct err *err)
+{
+	struct start_attempt attempt = start_attempt_begin(
+		o->runtime_dir, o->config ? o->config : o->kubeconfig, o->query_group);
+	const bool has_failed = (geteuid() == 0 && identity_parse(o->user, who, err) < 0) ||
+				statd_open(s, loop, o, who, err) < 0;
+
+	start_attempt_end(&attempt, has_failed ? err : NULL);
+	return has_failed ? -1 : 0;
+}
+
 int main(int argc, char **argv)
 {
 	struct statd_options options = {
@@ -108,9 +122,7 @@ int main(int argc, char **argv)
 	daemon_begin(&cli, argc, argv, &options, &options.base);
 	if (options.check)
 		return check_files(&options);
-	if (geteuid() == 0 && identity_parse(options.user, &who, &err) < 0)
-		return daemon_cannot_start(&err);
-	if (statd_open(&statd, &loop, &options, &who, &err) < 0)
+	if (open_as(&statd, &loop, &options, &who, &err) < 0)
 		return daemon_cannot_start(&err);
 	if (options.standalone && statd.config.node_name)
 		cluster_id_of_host(&statd.cluster, statd.config.node_name);

@@ -13,6 +13,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "common/base/start_failure.h"
 #include "common/base/util.h"
 
 static void on_table_event(
@@ -66,10 +67,14 @@ static char *advice_for(int sys, const char *path)
 	return xasprintf(" Only root and members of group %u have access.", (unsigned)st.st_gid);
 }
 
-static int explain(const char *path, int sys, struct err *err)
+static int explain(const struct statctl *s, const char *path, int sys, struct err *err)
 {
 	cleanup_free char *advice = advice_for(sys, path);
+	cleanup_free char *failure =
+		sys == ENOENT || sys == ECONNREFUSED ? start_failure_describe(s->runtime_dir) : NULL;
 
+	if (failure)
+		return err_set(err, err_kind_of_errno(sys), "%s", failure);
 	return err_set(err, err_kind_of_errno(sys), "cannot reach statd at %s: %s.%s", path,
 		strerror(sys), advice);
 }
@@ -91,7 +96,7 @@ static int ensure_connection(struct statctl *s, struct err *err)
 	if (s->conn)
 		return 0;
 	if (why.sys)
-		return explain(path, why.sys, err);
+		return explain(s, path, why.sys, err);
 	*err = why;
 	return err_wrap(err, "cannot reach statd");
 }
