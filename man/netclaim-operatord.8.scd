@@ -122,7 +122,7 @@ free for other nodes in these cases:
   addresses again.
 
 A node is _declared off_ while it is not Ready and has the taint _node.kubernetes.io/out-of-service_.
-operatord then deletes its NodeConfig, frees its addresses, and no longer counts it. If a pod tolerates the taint and starts
+operatord then deletes its NodeConfig, frees its addresses, and counts it only as a node that does not offer its networks. If a pod tolerates the taint and starts
 again after the node's boot, it gets a new address. For a Node that was deleted or has never reported, write its name into
 the annotation _netclaim-release-node_ of the ConfigMap _netclaim-addresses_; that has the same effect once.
 *kubectl netclaim release* sets the taint or the annotation.

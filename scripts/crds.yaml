@@ -82,10 +82,12 @@ definitions:
         description: Whether the configuration is valid; if not, the node continues with the last valid one.
         type: string
         jsonPath: .status.conditions[?(@.type=="Accepted")].status
-      - name: Applied
-        description: Whether the node runs this configuration, all of it.
+      - name: State
+        description: >-
+          Applied if the node runs all of this configuration. With NetworkUnavailable and AddressesExhausted it runs the
+          configuration, but lacks a network or addresses. Any other word says why it does not run it.
         type: string
-        jsonPath: .status.conditions[?(@.type=="Applied")].status
+        jsonPath: .status.conditions[?(@.type=="Applied")].reason
     spec:
       description: The devices that are managed on the node, and the pools in which they are offered.
     status:
@@ -198,12 +200,17 @@ definitions:
         <<: &updated {description: Those of them whose CiliumNetworkDriverNodeConfig has it., type: integer}
         jsonPath: .status.nodes.updated
       - name: Applied
-        <<: &applied {description: Those that report that they run all of it., type: integer}
-        jsonPath: .status.nodes.applied
+        <<: &running
+          description: Those that report that they run it, even if they lack a network or addresses.
+          type: integer
+        jsonPath: .status.nodes.running
+      - name: Lacking
+        <<: &lacking {description: Those that run it but lack a network or addresses., type: integer}
+        jsonPath: .status.nodes.lacking
       - name: Refused
         <<: &refused {description: Those that report that it is invalid on them., type: integer}
         jsonPath: .status.nodes.refused
-      - name: Everywhere
+      - name: Rolled-Out
         description: True if all nodes have it and none is still busy with it.
         type: string
         jsonPath: .status.conditions[?(@.type=="RolledOut")].status
@@ -255,7 +262,9 @@ definitions:
           properties:
             selected: *selected
             updated: *updated
-            applied: *applied
+            applied: {description: Those that report that they run all of it., type: integer}
+            running: *running
+            lacking: *lacking
             refused: *refused
             notReady: {description: Selected nodes that are not Ready; absent if there never were any., type: integer}
         networks:
@@ -270,7 +279,7 @@ definitions:
                 description: The nodes of the network.
                 type: object
                 properties:
-                  selected: {description: Nodes that an entry of this name selects., type: integer}
+                  selected: {description: "Nodes that an entry of this name selects, also if they are out of service.", type: integer}
                   offering: {description: Those of them that are Ready and have devices of it., type: integer}
                   notOffering:
                     <<: *list

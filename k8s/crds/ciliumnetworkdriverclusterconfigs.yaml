@@ -32,15 +32,19 @@ spec:
       type: integer
       name: Updated
       jsonPath: .status.nodes.updated
-    - description: Those that report that they run all of it.
+    - description: Those that report that they run it, even if they lack a network or addresses.
       type: integer
       name: Applied
-      jsonPath: .status.nodes.applied
+      jsonPath: .status.nodes.running
+    - description: Those that run it but lack a network or addresses.
+      type: integer
+      name: Lacking
+      jsonPath: .status.nodes.lacking
     - description: Those that report that it is invalid on them.
       type: integer
       name: Refused
       jsonPath: .status.nodes.refused
-    - name: Everywhere
+    - name: Rolled-Out
       description: True if all nodes have it and none is still busy with it.
       type: string
       jsonPath: .status.conditions[?(@.type=="RolledOut")].status
@@ -91,6 +95,12 @@ spec:
                   applied:
                     description: Those that report that they run all of it.
                     type: integer
+                  running:
+                    description: Those that report that they run it, even if they lack a network or addresses.
+                    type: integer
+                  lacking:
+                    description: Those that run it but lack a network or addresses.
+                    type: integer
                   refused:
                     description: Those that report that it is invalid on them.
                     type: integer
@@ -113,7 +123,7 @@ spec:
                       type: object
                       properties:
                         selected:
-                          description: Nodes that an entry of this name selects.
+                          description: Nodes that an entry of this name selects, also if they are out of service.
                           type: integer
                         offering:
                           description: Those of them that are Ready and have devices of it.

@@ -28,10 +28,11 @@ spec:
       description: Whether the configuration is valid; if not, the node continues with the last valid one.
       type: string
       jsonPath: .status.conditions[?(@.type=="Accepted")].status
-    - name: Applied
-      description: Whether the node runs this configuration, all of it.
+    - name: State
+      description: Applied if the node runs all of this configuration. With NetworkUnavailable and AddressesExhausted
+        it runs the configuration, but lacks a network or addresses. Any other word says why it does not run it.
       type: string
-      jsonPath: .status.conditions[?(@.type=="Applied")].status
+      jsonPath: .status.conditions[?(@.type=="Applied")].reason
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp

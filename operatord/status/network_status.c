@@ -4,12 +4,15 @@
 #include "operatord/division/usage.h"
 
 #define MAX_NAMED_NODES 5
+#define CURE_OF_NODE_OFF                                                                       \
+	"let the network select another node, or start the machine and remove its taint node.kubernetes.io/out-of-service"
 #define MAX_COUNT                                                                              \
 	((UINT64_C(1) << 53) - 1) /* the largest that every reader of JSON keeps exact */
 
 /* One network while it is counted. */
 struct census {
 	size_t n_selected, n_offering;
+	size_t n_off; /* of n_selected: those that are out of service */
 	json_int_t n_waiting;
 	const struct row *lacking[MAX_NAMED_NODES]; /* the first by name */
 	const struct row *ambiguous; /* the first node by name that two entries select */
@@ -24,6 +27,8 @@ static const char *why_not_offered(const struct row *row, const char *network)
 {
 	const json_t *state = json_object_get(row->status.networks, network);
 
+	if (!row->owner)
+		return "is out of service";
 	if (row_absence(row))
 		return row_absence(row);
 	if (state)
@@ -75,6 +80,42 @@ static void count_node(struct census *n, const struct row *row, size_t entry_ind
 		n->n_waiting += count_waiting(row, entry, &n->ranges);
 }
 
+/* A node that is declared off has no configuration any more, but its labels still select it. */
+static void count_nodes_that_are_off(
+	struct census *n, const struct world *w, const struct config *c, size_t first)
+{
+	for (const struct row *row = w->rows; row && !c->invalid && !c->contested;
+		row = row->hh.next) {
+		bool is_selected = false;
+
+		if (!row->is_off || !row->is_node || row->owner ||
+			!selector_matches(&c->selector, &row->labels))
+			continue;
+		for (size_t i = first; i < c->spec.n_entries; i++)
+			is_selected |= c->spec.entries[i].first == first &&
+				       network_entry_selects(&c->spec.entries[i], &row->labels);
+		if (!is_selected)
+			continue;
+		n->n_selected++;
+		n->n_off++;
+		add_lacking(n, row);
+	}
+}
+
+static void explain_lack_of_nodes(struct census *n)
+{
+	if (n->n_selected == 0)
+		strlist_add(&n->problems,
+			"no node is selected; compare the nodeSelector with 'kubectl get nodes --show-labels'");
+	else if (n->n_selected == 1 && n->n_off == 1)
+		strlist_printf(&n->problems,
+			"its only node, %s, is out of service; " CURE_OF_NODE_OFF,
+			n->lacking[0]->name);
+	else if (n->n_selected == n->n_off)
+		strlist_printf(&n->problems,
+			"all of its %zu nodes are out of service; " CURE_OF_NODE_OFF, n->n_off);
+}
+
 static json_t *encode_nodes(const struct census *n, const char *network)
 {
 	json_t *lacking = n->lacking[0] ? json_array() : NULL;
@@ -89,15 +130,40 @@ static json_t *encode_nodes(const struct census *n, const char *network)
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
+static bool shares_name(const struct node_spec *spec, const struct network_entry *entry)
+{
+	ARRAY_FOR_EACH (const struct network_entry, other, spec->entries, spec->n_entries)
+		if (other != entry && other->first == entry->first)
+			return true;
+	return false;
+}
+
+/* The counts are of all entries of one name, so a shortage says which of them is full. */
+static char *describe_supply(const struct node_spec *spec, const struct supply *supply)
+{
+	char span[IP_SPAN_TEXT_SIZE];
+	struct ip_span all = {supply->configured.v[0].first,
+		supply->configured.v[supply->configured.n - 1].last};
+
+	if (!supply->entry || !shares_name(spec, supply->entry))
+		return xstrdup(supply->shortage);
+	all.first.space = all.last.space = 0;
+	return xasprintf("the entry of node %s, with %s, is full: %s", supply->short_node,
+		ip_span_format(&all, span), supply->shortage);
+}
+
 static void add_ranges(
 	struct census *n, const struct node_spec *spec, const struct network_entry *entry)
 {
 	ARRAY_FOR_EACH (const struct supply, supply, spec->supplies, spec->n_supplies) {
+		cleanup_free char *shortage = NULL;
+
 		if (!str_equal(supply->pool, entry->address_pool))
 			continue;
 		ip_set_add(&n->ranges, &supply->ranges);
-		if (supply->shortage)
-			strlist_add_once(&n->problems, supply->shortage);
+		shortage = supply->shortage ? describe_supply(spec, supply) : NULL;
+		if (shortage)
+			strlist_add_once(&n->problems, shortage);
 	}
 }
 
@@ -147,14 +213,13 @@ static json_t *network_status(const struct world *w, const struct config *c, siz
 		for (const struct row *row = c->rows; row; row = row->next_of_owner)
 			count_node(&n, row, i);
 	}
+	count_nodes_that_are_off(&n, w, c, first);
 	addresses = encode_addresses(w, &n);
 	if (n.ambiguous)
 		strlist_printf(&n.problems,
 			"several entries select node %s, which gets the first one; make their nodeSelectors exclude each other",
 			n.ambiguous->name);
-	if (n.n_selected == 0)
-		strlist_add(&n.problems,
-			"no node is selected; compare the nodeSelector with 'kubectl get nodes --show-labels'");
+	explain_lack_of_nodes(&n);
 	if (c->spec.nodes_via_eth0 && w->hosts.problem)
 		strlist_add(&n.problems, w->hosts.problem);
 	problems = n.problems.n > 0 ? json_array() : NULL;

@@ -112,8 +112,8 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 
 static void describe_shortage(const struct supply *s, struct buf *to)
 {
-	buf_printf(to, "%saddress pool %s has no IPv%c address left for node %s", to->len ? "; " : "", s->pool,
-		s->is_v6 ? '6' : '4', s->short_node);
+	buf_printf(to, "%s%s %s has no IPv%c address left for node %s", to->len ? "; " : "",
+		s->entry ? "network" : "address pool", s->pool, s->is_v6 ? '6' : '4', s->short_node);
 	if (s->n_short > 1)
 		buf_printf(to, " and %zu more", s->n_short - 1);
 	if (s->shortage && !s->per_node) {
@@ -169,9 +169,10 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
 	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	(void)json_object_set_new(status, "nodes",
-		json_pack("{sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",
+		json_pack("{sI sI sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",
 			(json_int_t)c->tally.updated, "applied", (json_int_t)c->tally.applied, "refused",
-			(json_int_t)c->tally.refused, "notReady",
+			(json_int_t)c->tally.refused, "running", (json_int_t)c->tally.working, "lacking",
+			(json_int_t)(c->tally.working - c->tally.applied), "notReady",
 			c->tally.down > 0 || json_object_get(json_object_get(status, "nodes"), "notReady")
 				? json_integer((json_int_t)c->tally.down) : NULL));
 	if (c->spec.n_entries > 0 || json_object_get(status, "networks"))

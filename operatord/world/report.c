@@ -58,6 +58,12 @@ static const json_t *find_lost_network(const json_t *status)
 	return NULL;
 }
 
+/* Release 0.5.0 says "address pool lan" for "network lan". */
+static const char *without_noun(const char *lack)
+{
+	return str_has_prefix(lack, "network ") ? lack + strlen("network") : lack;
+}
+
 /* Whether each problem in lacks, a list with semicolons, also occurs in before. */
 static bool had_all_messages(const char *before, const char *lacks)
 {
@@ -65,7 +71,7 @@ static bool had_all_messages(const char *before, const char *lacks)
 	char *rest = copy;
 
 	for (const char *lack; (lack = strsep(&rest, ";"));)
-		if (!strstr(before, lack + strspn(lack, " ")))
+		if (!strstr(before, without_noun(lack + strspn(lack, " "))))
 			return false;
 	return *lacks;
 }

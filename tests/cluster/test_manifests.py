@@ -201,7 +201,7 @@ def test_columns(server):
     server.ok("PUT", f"{path_of(stored)}/{stored['metadata']['name']}/status", {
         **stored, "status": {"conditions": [{**CONFLICT, "type": "Accepted"}]}})
     columns, [[name, accepted, applied, age]] = table_of(server, NODE_CONFIGS)
-    assert columns == ["Name", "Accepted", "Applied", "Age"] and (name, accepted, applied) == ("worker-node-1", "True", None)
+    assert columns == ["Name", "Accepted", "State", "Age"] and (name, accepted, applied) == ("worker-node-1", "True", None)
     assert re.match(r"\d+s$", age)
 
     stored = server.create(cluster_config({}))
@@ -209,7 +209,7 @@ def test_columns(server):
               {**stored, "status": {"conditions": [CONFLICT]}})
     server.create(cluster_config({}, name="other"))
     columns, rows = table_of(server, CLUSTER_CONFIGS)
-    assert columns == ["Name", "Nodes", "Updated", "Applied", "Refused", "Everywhere", "Conflicting", "Age"]
+    assert columns == ["Name", "Nodes", "Updated", "Applied", "Lacking", "Refused", "Rolled-Out", "Conflicting", "Age"]
     assert {row[0]: row[-2] for row in rows} == {"of-case": "True", "other": None}
 
 
