@@ -196,10 +196,9 @@ static void deleted(struct grant *grant, const struct err *failure, const struct
 		grant_end(grant);
 		return;
 	}
-	(void)err_wrap(&err, "address pool %s: plugin %s: giving addresses back",
-		grant->record.take->pool, type);
+	(void)err_wrap(&err, "plugin %s: giving addresses back", type);
 	drop_next(grant, &err);
-	LOG(WARN, FIELDS(F("err", err.message)), "the addresses of %s are not given back yet; trying again",
+	LOG(WARN, FIELDS(F("pool", grant->record.take->pool), F("err", err.message)), "the addresses of %s are not given back yet; trying again",
 		grant->record.take->id);
 	if (uv_is_active((const uv_handle_t *)&g->retry))
 		return;
@@ -225,8 +224,8 @@ static void added(struct grant *grant, const struct err *failure, const struct b
 	struct err err = failure ? *failure : (struct err)ERR_INIT;
 
 	if (failure || read_result(grant, output, &err) < 0) {
-		(void)err_wrap(&err, "address pool %s: plugin %s", grant->record.take->pool, type);
-		LOG(WARN, FIELDS(F("err", err.message)), "no address for %s", grant->record.take->id);
+		(void)err_wrap(&err, "plugin %s", type);
+		LOG(WARN, FIELDS(F("pool", grant->record.take->pool), F("err", err.message)), "no address for %s", grant->record.take->id);
 		rpc_reply_err(call, &err);
 		give_back(grant);
 	} else if (grant->is_ending) {

@@ -13,6 +13,7 @@
 
 #include "common/base/cli.h"
 #include "common/base/daemon.h"
+#include "common/base/start_failure.h"
 #include "common/wire/rpc.h"
 #include "netclaim-run/child.h"
 #include "netclaim-run/environment.h"
@@ -126,14 +127,15 @@ static void fail_with_networks(struct runner *r, const struct err *err)
 
 /* --- the devices -------------------------------------------------------------------------- */
 
-static void show(const struct runner *r, const struct prepared_device *device)
+static void show(const struct runner *r, const struct run_result *got, const struct prepared_device *device)
 {
 	cleanup_free char *pool = packed_text(device->attributes, "pool", "string");
+	const char *of = pool && strlist_has(&got->networks, pool) ? " of network " : " of pool ";
 
 	if (!r->options->quiet)
 		cli_print_error("netclaim-run: %s is %s%s%s",
 			device->if_name ? device->if_name : "(no interface)", device->device,
-			pool ? " of pool " : "", pool ? pool : "");
+			pool ? of : "", pool ? pool : "");
 }
 
 static int start_command(struct runner *r, const struct run_result *got)
@@ -198,7 +200,7 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 	r->has_devices = true;
 	(void)uv_timer_stop(&r->patience);
 	for (size_t i = 0; i < got->devices.n; i++)
-		show(r, &got->devices.v[i]);
+		show(r, got, &got->devices.v[i]);
 	if (r->child.pid && start_command(r, got) < 0)
 		return;
 	daemon_status("holding %zu devices", got->devices.n);
@@ -217,9 +219,13 @@ static void on_open(void *ctx, struct rpc_conn *conn UNUSED)
 static void on_patience(uv_timer_t *timer)
 {
 	struct runner *r = timer->data;
+	cleanup_free char *failure = NULL;
 
 	if (r->is_asking)
 		return; /* statd is at work, on a DHCP lease for example: its answer decides */
+	failure = start_failure_describe(r->options->statd.runtime_dir);
+	if (failure && r->last.kind == ERR_NONE)
+		(void)err_set(&r->last, ERR_UNAVAILABLE, "%s", failure);
 	if (r->last.kind == ERR_NONE)
 		(void)err_set(&r->last, ERR_UNAVAILABLE,
 			"cannot reach statd in %s: is it running ('systemctl status netclaim-statd')?",

@@ -10,6 +10,7 @@
 #include "statd/claims/claim_mask.h"
 #include "statd/plan/examine.h"
 #include "statd/config/config.h"
+#include "statd/config/network_messages.h"
 #include "statd/store/store.h"
 
 /* --- the configuration ------------------------------------------------------------------------ */
@@ -40,6 +41,7 @@ static void check_config(
 	names->node = text_in(doc_root(doc), "metadata", "name");
 	doc_collect(doc, mistakes);
 	(void)config_decode(doc_root(doc), doc, o->node_name, &config, &err);
+	network_messages_add_names(json_object_get(doc_root(doc), "spec"), mistakes);
 	for (size_t i = 0; i < config.doubts.n; i++)
 		cli_print_error("warning: %s", config.doubts.v[i]);
 	config_fini(&config);

@@ -154,7 +154,7 @@ PARAMETERS_OF(device_config_fields){
 		REC_BOOL(struct device_config, umad, "rdmaUmad", REC_OPTIONAL,
 			"and its file for management datagrams"),
 		.has_effect = wants_umad),
-	PARAMETER(KINDS_ANY, SCOPE_PORT, LIMIT_NAME_ONLY, "only in pool $",
+	PARAMETER(KINDS_ANY, SCOPE_PORT, LIMIT_NAME_ONLY, "only a device of $",
 		REC_STR(struct device_config, pool, "pool", REC_OPTIONAL, 0, check_pool_name,
 			"the device is refused if it is not in this pool when its pod starts")),
 	PARAMETER(KINDS_ANY, SCOPE_PORT, LIMIT_NAME_ONLY,

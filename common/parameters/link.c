@@ -197,7 +197,7 @@ PARAMETERS_OF(interface_fields){
 			REC_SHORT | REC_CLEARS, MAX_LINK_ADDRESSES, struct address_option,
 			&rec_address_option,
 			"IP addresses; a text stands for one with only its address")),
-	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS_POOL, "an address of pool $",
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS_POOL, "an address from $",
 		REC_STR(struct interface_options, address_pool, "addressPool", REC_OPTIONAL, 0,
 			check_pool_name,
 			"pool of the node's configuration, of which it gets an address")),

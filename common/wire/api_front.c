@@ -167,7 +167,9 @@ RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 RECORD(rec_run_result, struct run_result, "devices", NULL, "answer to run.start",
 	REC_RECS(struct run_result, devices, "devices", REC_OPTIONAL,
 		RUN_MAX_CLAIMS *MAX_RESULTS, struct prepared_device, &rec_prepared_device,
-		"in the namespace now"));
+		"in the namespace now"),
+	REC_STRLIST(struct run_result, networks, "networks", REC_OPTIONAL, 0, NULL,
+		"those of the node's pools that stand for networks"));
 
 RECORD(rec_pod_ref, struct pod_ref, "pod", NULL, "a live sandbox",
 	REC_STR(struct pod_ref, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid, "the pod"),

@@ -104,6 +104,7 @@ struct run_end {
 };
 struct run_result {
 	struct REC_LIST(struct prepared_device) devices;
+	struct strlist networks;
 };
 
 struct pod_check_result {

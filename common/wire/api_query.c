@@ -137,6 +137,8 @@ RECORD(rec_pool_status, struct pool_status, "pool", NULL, "one configured pool",
 	REC_STRLIST(struct pool_status, offer, "offer", REC_OPTIONAL, 0, NULL, "as configured"),
 	REC_STR(struct pool_status, why_empty, "whyEmpty", REC_OPTIONAL, 0, NULL,
 		"set if it takes no device of the node"),
+	REC_BOOL(struct pool_status, is_network, "network", REC_OPTIONAL,
+		"set if it stands for an entry of networks"),
 	REC_INGRESS(struct pool_status, "as configured"),
 	REC_EGRESS(struct pool_status, "as configured"),
 	REC_BOOL(struct pool_status, anti_spoofing, "antiSpoofing", REC_OPTIONAL, "as configured"));

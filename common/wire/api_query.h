@@ -113,7 +113,7 @@ struct pool_status {
 	struct strlist offer;
 	const char *why_empty;
 	struct packet_filter packets;
-	struct rec_bool anti_spoofing;
+	struct rec_bool anti_spoofing, is_network;
 };
 extern const struct rec_desc rec_pool_status;
 struct pools_result {

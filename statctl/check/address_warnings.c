@@ -37,7 +37,7 @@ void address_warnings_add_pools(
 			if (pool->ranges.v[k].gateway)
 				(void)json_object_set_new(w->gateways,
 					ip_address_text(&pool->ranges.v[k].gateway->prefix).s,
-					json_string(pool->name));
+					json_string(address_pool_title(pool).s));
 	}
 }
 
@@ -121,7 +121,7 @@ static void check_static_address(const struct subject *s, const struct rec_ip *w
 			s->request->name, address);
 	if (pool)
 		add_warning(s, line,
-			"the static address %s is the gateway of address pool %s: choose another address, unless this pod is the router",
+			"the static address %s is the gateway of %s: choose another address, unless this pod is the router",
 			address, pool);
 }
 

@@ -32,6 +32,7 @@ static struct known_pool *find_or_add(struct known_pools *all, const struct pool
 	rest.filter = NULL;
 	rest.attributes = NULL;
 	rec_pack(&rec_pool, &rest, &key);
+	buf_puts(&key, pool_title(pool).noun);
 	for (size_t i = 0; i < pool->limits.n; i++)
 		for (size_t k = 0; k < rec_limit.n_fields; k++)
 			buf_puts(&key,
@@ -45,6 +46,7 @@ static struct known_pool *find_or_add(struct known_pools *all, const struct pool
 		all->index, key.data, key.len, json_integer((json_int_t)all->n));
 	LIST_ADD(all, (struct known_pool){.address_pools = json_object()});
 	rec_copy(&rec_pool, &all->v[all->n - 1].pool, &rest);
+	all->v[all->n - 1].pool.is_network = pool->is_network;
 	all->has_limits |= pool->limits.n > 0;
 	return &all->v[all->n - 1];
 }

@@ -163,14 +163,14 @@ static void add_validation(struct policy *p, const char *guard, const char *foun
 	(void)json_array_append_new(p->validations,
 		json_pack("{ss++ ss ss++}", "expression", "variables.", name, ".size() == 0",
 			"message",
-			"the limits of a pool do not allow this claim in this namespace",
+			"the limits of a network or pool do not allow this claim in this namespace",
 			"messageExpression", "string(variables.", name, "[0][0])"));
 }
 
 #define IS_LISTED(list) "r.e.size() > 1 && " list " != '*'"
 #define BY_LIMIT(rest)                                                                         \
 	" is not allowed in this namespace by limits[' + " CEL_INDEX " + ']" rest              \
-	" of pool ' + r.pool"
+	" of ' + r.pool"
 #define IS_IN(list) "(x in " list ".split(' ') || x.split('.')[0] in " list ".split(' '))"
 
 /* condition: of a path x that a claim sets. */
@@ -228,7 +228,7 @@ static void add_validations(struct policy *p)
 			 "p.classes))}).filter(r, r.uses.size() > 0)");
 	add_variable(p->variables, "rules", rules.data);
 	add_validation(p, "r.e.size() == 1",
-		"['the limits of pool ' + r.pool + ' have no entry for this namespace, so its claims get no device of the pool']");
+		"['the limits of ' + r.pool + ' have no entry for this namespace, so its claims get no device of it']");
 	refuse_paths(p, IS_LISTED(CEL_FINAL), IS_IN(CEL_FINAL), BY_LIMIT(".final"));
 	refuse_paths(p, IS_LISTED(CEL_PARAMETERS), "!" IS_IN(CEL_PARAMETERS),
 		BY_LIMIT(".parameters"));
@@ -347,7 +347,7 @@ static void add_part(struct writing *w, const char *first, const char *end,
 	size_t bytes;
 
 	buf_puts(&part, "{'pool': [");
-	put_string(&part, w->of->pool.name);
+	put_string(&part, pool_title(&w->of->pool).s);
 	buf_puts(&part, "], 'classes': [''");
 	for (size_t i = 0; i < w->of->classes.n; i++) {
 		buf_puts(&part, ", ");

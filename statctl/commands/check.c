@@ -25,6 +25,7 @@
 #include "statctl/check/route_warnings.h"
 #include "statctl/check/words.h"
 #include "statd/claims/claim_form.h"
+#include "statd/config/network_messages.h"
 #include "statd/plan/examine.h"
 
 #define GROUP_KIND "CiliumNetworkDriverClusterConfig"
@@ -503,6 +504,8 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 		check_overlap(c, doc, of_node, warnings);
 	else
 		config_conflicts_add(&c->conflicts, doc, warnings, &c->advice);
+	network_messages_add_names(json_object_get(of_node, "spec"), doc_source(doc)->mistakes);
+	network_messages_add_names(json_object_get(of_node, "spec"), warnings);
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
 }
@@ -647,7 +650,7 @@ static void print_policy(struct checking *c)
 	json_t *list;
 
 	if (!c->pools.has_limits) {
-		strlist_add(&c->mistakes, "statctl: no pool of a configuration in the files has limits");
+		strlist_add(&c->mistakes, "statctl: no network or pool of a configuration in the files has limits");
 		return;
 	}
 	list = policy_of_limits(&c->pools, c->classes, c->request->driver);

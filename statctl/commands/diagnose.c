@@ -4,6 +4,7 @@
 
 #include "statctl/commands/commands.h"
 #include "statctl/diagnosis/device_diagnosis.h"
+#include "statctl/output/titles.h"
 
 static bool is_named_by(const struct alloc_row *row, const char *name)
 {
@@ -128,6 +129,8 @@ static int diagnose_rows(struct statctl *s, const struct request *request,
 				.pool = row->logical_pool ? LIST_FIND(&node->pools.pools, name,
 								    row->logical_pool)
 							  : NULL,
+				.pool_title = pool_status_title_by_name(
+					&node->pools, row->logical_pool),
 				.peer = peer,
 				.is_peer_on_node = rows_have_address(rows, &peer->address),
 				.device = LIST_FIND(

@@ -9,6 +9,7 @@
 #include "common/wire/api_front.h"
 #include "statctl/commands/commands.h"
 #include "statctl/commands/explain_filter.h"
+#include "statctl/output/titles.h"
 #include "statd/config/pool.h"
 
 struct facts {
@@ -271,7 +272,7 @@ static size_t explain_pool(const struct request *r, const struct facts *f)
 
 	if (!p)
 		return 0;
-	output_line(TINT_HEAD, "pool %s", p->name);
+	output_line(TINT_HEAD, "%s", pool_status_title(p).s);
 	output_field("devices", TINT_NONE, "%zu, of which %zu are taken", p->devices.n, p->allocated.n);
 	if (p->why_empty)
 		output_field("empty", TINT_BAD, "%s", p->why_empty);
@@ -292,7 +293,7 @@ static void show_refusal(const struct pool_status *status, const struct device_r
 	if (manager && (!tree || rec_decode(&rec_pool_filter, tree, REC_STRICT, "", NULL, &filter, &newer) == 0))
 		why = pool_refusal(&pool, manager, d->device);
 	if (why)
-		output_field("not in", TINT_NONE, "pool %s: %s", status->name, why);
+		output_field("not in", TINT_NONE, "%s: %s", pool_status_title(status).s, why);
 	rec_fini(&rec_pool_filter, &filter);
 }
 
@@ -341,7 +342,7 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 		return 0;
 	output_line(TINT_HEAD, "device %s", d->name);
 	output_field("manager", TINT_NONE, "%s", d->manager);
-	output_field("pool", TINT_NONE, "%s", d->pool ? d->pool : "none: it is not published");
+	output_field(pool_status_title_by_name(&f->pools, d->pool).noun, TINT_NONE, "%s", d->pool ? d->pool : "none: it is not published");
 	if (d->note)
 		output_field("note", TINT_BAD, "%s", d->note);
 	for (size_t i = 0; !d->pool && d->device && i < f->pools.pools.n; i++)
@@ -357,7 +358,7 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 		return 1;
 	output_field("step", TINT_NONE, "free");
 	if (d->pool)
-		output_field("waits for", TINT_NONE, f->status.standalone.v ? "a command: netclaim-run --network POOL" : "the scheduler to allocate it to a claim");
+		output_field("waits for", TINT_NONE, f->status.standalone.v ? "a command: netclaim-run --network NAME" : "the scheduler to allocate it to a claim");
 	show_node(f);
 	output_field("see also", TINT_NONE, d->pool && !f->status.standalone.v ? "kubectl get resourceslices" : "statctl pools");
 	return 1;
@@ -394,7 +395,7 @@ int run_explain(struct statctl *s, const struct request *request, struct err *er
 	int status = -1;
 
 	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID, "explain needs the name of a device, pool, claim or pod, or an IP address");
+		(void)err_set(err, ERR_INVALID, "explain needs the name of a device, network, pool, claim or pod, or an IP address");
 		return RUN_USAGE;
 	}
 	if (statctl_call(s, API_TABLE_LIST, &both, &f.rows, err) == 0 &&

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "statctl/output/output.h"
+#include "statctl/output/titles.h"
 
 #define MAX_SHOWN 8 /* elements of one list; `statctl pools -o json` has all */
 
@@ -68,12 +69,12 @@ static void show_filter(const char *owner, const struct packet_filter *filter)
 
 void explain_filter_of_pool(const struct pool_status *pool)
 {
-	cleanup_free char *owner = xasprintf("pool %s", pool->name);
+	const struct title owner = pool_status_title(pool);
 
-	show_filter(owner, &pool->packets);
+	show_filter(owner.s, &pool->packets);
 	if (pool->anti_spoofing.v)
 		output_field("sources", TINT_NONE, "%s allows only the device's own addresses",
-			owner);
+			owner.s);
 }
 
 static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
@@ -111,8 +112,8 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 		output_field("filter", TINT_BAD,
 			"is not set; the pod has its earlier filter, if any");
 	else if (!pool && had_pool)
-		output_field("filter", TINT_NONE, "is set as it was when pool %s was removed",
-			row->logical_pool);
+		output_field("filter", TINT_NONE, "is set as it was when %s was removed",
+			pool_status_title_by_name(pools, row->logical_pool).s);
 	else
 		output_field("filter", TINT_GOOD,
 			"is set; the command 'traffic' checks that the pod still has it");

@@ -30,7 +30,7 @@ static void show_empty(const struct pools_result *r)
 		if (is_first)
 			output_blank();
 		is_first = false;
-		output_line(TINT_BAD, "Pool %s is empty: %s", r->pools.v[i].name, r->pools.v[i].why_empty);
+		output_line(TINT_BAD, r->pools.v[i].is_network.v ? "Network %s has no device: %s" : "Pool %s is empty: %s", r->pools.v[i].name, r->pools.v[i].why_empty);
 	}
 }
 

@@ -316,9 +316,9 @@ static void blame_own_filter(
 	else if (!d->pool)
 		cure = "that network was removed or renamed, and a running pod keeps its filter. Delete the pod, or restore the network and add a rule to it";
 	drops(report_bad(d->report, "filter", cure,
-		"netclaim's filter drops connections %s: no rule in %s of %s%s allows them",
-		connection, drop_cause_names[v->cause.v], is_of_pool ? "pool " : "the claim",
-		is_of_pool ? d->row->logical_pool : ""));
+		"netclaim's filter drops connections %s: no rule in %s of %s allows them",
+		connection, drop_cause_names[v->cause.v],
+		is_of_pool ? d->pool_title.s : "the claim"));
 }
 
 /* The caller frees the result. */
@@ -405,8 +405,8 @@ static void check_filter_without_peer(const struct diagnosis *d)
 		if (filters[i] && filters[i]->egress.v && filters[i]->ingress.v &&
 			filters[i]->egress.n + filters[i]->ingress.n == 0)
 			report_bad(d->report, "filter", "add rules to its ingress or egress",
-				"netclaim's filter of %s%s allows no connection at all",
-				i ? "the claim" : "pool ", i ? "" : d->row->logical_pool);
+				"netclaim's filter of %s allows no connection at all",
+				i ? "the claim" : d->pool_title.s);
 	if (d->row->filter && !has_bad_check(d, "filter"))
 		report_unchecked(d->report, "filter",
 			"the interface has a filter, but no connection was named");

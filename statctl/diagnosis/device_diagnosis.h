@@ -9,11 +9,13 @@
 #include "common/wire/api_query.h"
 #include "statctl/diagnosis/diagnose_peer.h"
 #include "statctl/diagnosis/report.h"
+#include "statd/config/title.h"
 
 struct diagnosis {
 	const struct alloc_row *row;
 	const struct pool_status *pool;  /* may be NULL */
 	const struct device_row *device; /* likewise */
+	struct title pool_title;         /* also of a pool that was removed */
 	bool has_dhcp_client;            /* ipam-dhcp is connected */
 	const struct diagnosed_peer *peer;
 	bool is_peer_on_node;  /* a device of this node has the peer's address */

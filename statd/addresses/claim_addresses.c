@@ -26,9 +26,8 @@ int config_add_addresses(struct device_config *config, const struct strlist *add
 
 	if (i->addresses.n + addresses->n > MAX_LINK_ADDRESSES)
 		return err_field(err,
-			"parameters.interface.addresses: an interface has at most %d addresses, and %zu come from %s%s",
-			MAX_LINK_ADDRESSES, addresses->n, i->address_pool ? "address pool " : "DHCP",
-			i->address_pool ? i->address_pool : "");
+			"parameters.interface.addresses: an interface has at most %d addresses, and %zu come from %s",
+			MAX_LINK_ADDRESSES, addresses->n, i->address_pool ? i->address_pool : "DHCP");
 	for (size_t n = 0; n < addresses->n; n++) {
 		struct rec_ip *address = rec_ip_new(addresses->v[n]);
 		const bool v6 = rec_ip_is_v6(address);
@@ -263,7 +262,7 @@ static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
 		shortage = why_no_more(r->use);
 	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace))
 		who = xasprintf(" (pod %s has %s)", holder->pod_name, address);
-	(void)err_set(err, ERR_BUSY, "address pool %s has no free %s address%s%s%s", r->pool->name, v6 ? "IPv6" : "IPv4",
+	(void)err_set(err, ERR_BUSY, "%s has no free %s address%s%s%s", address_pool_title(r->pool).s, v6 ? "IPv6" : "IPv4",
 		who ? who : "", *shortage ? ": " : "", shortage);
 	return *shortage ? -1 : err_advise(err, CURE_OF_FULL_POOL);
 }
@@ -286,17 +285,17 @@ static int take_by_ordinal(
 	address = address_range_at(range, (uint64_t)ordinal);
 	if (!address)
 		return err_set(err, ERR_INVALID,
-			"address pool %s: the range of StatefulSet %s in %s has %" PRIu64 " addresses, and pod %s needs %" PRId64 ": raise its rangeEnd",
-			r->pool->name, range->stateful_set, range->subnet->text, ip_set_count(&all), pod_name, ordinal + 1);
+			"%s: the range of StatefulSet %s in %s has %" PRIu64 " addresses, and pod %s needs %" PRId64 ": raise its rangeEnd",
+			address_pool_title(r->pool).s, range->stateful_set, range->subnet->text, ip_set_count(&all), pod_name, ordinal + 1);
 	if (strlist_has(r->use->given, address))
 		return err_set(err, ERR_INVALID,
-			"address pool %s has one address for pod %s, %s, and two of its devices ask for it: give each its own address pool",
-			r->pool->name, pod_name, address);
+			"%s has one address for pod %s, %s, and two of its devices ask for it: give each its own %s",
+			address_pool_title(r->pool).s, pod_name, address, address_pool_title(r->pool).noun);
 	(void)ip_parse(address, &ip);
 	if (ip_set_has(&r->in_use, ip))
 		return err_set(err, ERR_BUSY,
-			"address pool %s: pod %s waits for its address %s, which another device of this node or a gateway has",
-			r->pool->name, pod_name, address);
+			"%s: pod %s waits for its address %s, which another device of this node or a gateway has",
+			address_pool_title(r->pool).s, pod_name, address);
 	strlist_add(to, address);
 	return 0;
 }
@@ -353,25 +352,23 @@ static int take_from_ranges(const struct pool_request *r, struct device_config *
 		return -1;
 	if (pool->ranges.n > 0 && ret->n == 0)
 		return err_set(err, ERR_INVALID,
-			"address pool %s has only ranges of StatefulSets, such as %s, and this pod is of none of them: add a range without statefulSet",
-			pool->name, pool->ranges.v[0].stateful_set);
+			"%s has only ranges of StatefulSets, such as %s, and this pod is of none of them: add a range without statefulSet",
+			address_pool_title(pool).s, pool->ranges.v[0].stateful_set);
 	if (config->interface->addresses.n + MAX(ret->n, 1u) > MAX_LINK_ADDRESSES)
 		return err_field(err,
-			"parameters.interface.addresses: an interface has at most %d addresses, and one is to come from address pool %s",
-			MAX_LINK_ADDRESSES, pool->name);
+			"parameters.interface.addresses: an interface has at most %d addresses, and one is to come from %s",
+			MAX_LINK_ADDRESSES, address_pool_title(pool).s);
 	return config_add_addresses(config, ret, ORIGIN_RANGE, err);
 }
 
 static int take_from_pool(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
 {
-	cleanup_free char *source = xasprintf("address pool %s", r->pool->name);
-
 	if (address_pool_check_safe(r->pool, err) < 0 ||
 		(!config_has_origin(config, ORIGIN_ANNOTATION) && take_from_ranges(r, config, ret, err) < 0))
 		return -1;
 	config_take_address_space(r->pool, config);
 	routes_describe(&(struct address_source){.pool = r->pool}, NULL, config);
-	return address_pool_has_ranges(r->pool) ? config_check_routers(config, source, err) : 0;
+	return address_pool_has_ranges(r->pool) ? config_check_routers(config, address_pool_title(r->pool).s, err) : 0;
 }
 
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
@@ -389,11 +386,11 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 		return config_check_routers(config, "the claim has neither addressPool nor DHCP, so it", err);
 	if (!pool)
 		return err_field(err,
-			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\"", name);
+			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\", and no such network with addresses", name);
 	if (!pool->dhcp && config->learnt && config->learnt->client_mac)
 		return err_field(err,
-			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which address pool %s does not have: remove it",
-			name);
+			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which %s does not have: remove it",
+			address_pool_title(pool).s);
 	address_wants_expire(&turns->wants, pools, now_ms());
 	if (pool->ranges.n > 0)
 		list_in_use(pools, tables, use, config, &request.in_use);
@@ -428,7 +425,7 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
 	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
 	(void)err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
-		"address pool %s has no free %s address: pods have %" PRIu64 " of them%s%s%s", pool->name,
+		"%s has no free %s address: pods have %" PRIu64 " of them%s%s%s", address_pool_title(pool).s,
 		rec_ip_is_v6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",
 		answers ? answers : "");
 	return err_advise(err, CURE_OF_FULL_POOL);

@@ -173,7 +173,7 @@ char *taken_describe_answers(const struct taken_addresses *t, const char *space,
 		buf_printf(&text, ", and %zu more addresses are taken", n - MAX_NAMED);
 	if (n_of_last >= MIN_PROXIED)
 		buf_printf(&text,
-			"; if %s is a proxy that answers for every address, set conflictDetection: false in the pool",
+			"; if %s is a proxy that answers for every address, set conflictDetection: false",
 			last->mac);
 	return last ? buf_take(&text) : NULL;
 }

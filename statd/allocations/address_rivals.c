@@ -74,7 +74,7 @@ static int check_unique(const struct statd *s, const struct alloc_row *row, cons
 	struct err *err)
 {
 	const struct alloc_row *rival = row_find_rival(s, row, address);
-	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *source = row_address_source(s, row);
 
 	if (!rival)
 		return 0;
@@ -93,7 +93,7 @@ void row_set_offer(struct alloc_row *row, const struct address_result *offer)
 int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
 	enum address_origin origin, struct err *err)
 {
-	cleanup_free char *name = row_address_source(row);
+	cleanup_free char *name = row_address_source(s, row);
 	struct address_source source;
 
 	for (size_t i = 0; i < result->addresses.n; i++)

@@ -51,11 +51,16 @@ const char *row_address_space(const struct statd *s, const struct alloc_row *row
 	return config_address_space(&s->config.spec.address_pools, row->config);
 }
 
-char *row_address_source(const struct alloc_row *row)
+char *row_address_source(const struct statd *s, const struct alloc_row *row)
 {
 	const char *name = config_interface(row->config)->address_pool;
+	const struct address_pool *pool = row_address_pool(s, row);
 
-	return name ? xasprintf("address pool %s", name) : xstrdup("addressing DHCP");
+	if (!name)
+		return xstrdup("addressing DHCP");
+	if (pool)
+		return xstrdup(address_pool_title(pool).s);
+	return xstrdup(title_of_address_pool(name, s->config.spec.networks.n > 0).s);
 }
 
 char *row_host_name(const struct statd *s, const struct alloc_row *row)

@@ -11,7 +11,7 @@ char *row_address_id(const struct alloc_row *row);
  * neither, or no pool that is configured. */
 const struct address_pool *row_address_pool(const struct statd *s, const struct alloc_row *row);
 /* The same for messages. The caller frees it. */
-char *row_address_source(const struct alloc_row *row);
+char *row_address_source(const struct statd *s, const struct alloc_row *row);
 /* The name of its address space; NULL: the default one. */
 const char *row_address_space(const struct statd *s, const struct alloc_row *row);
 /* The name that DHCP servers are told, which the caller frees; NULL: none. */

@@ -19,6 +19,10 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 	if (!config_driver(c) || str_equal(c->driver, present) ||
 		(pool && pool_allows_driver(pool, c->driver)))
 		return 0;
+	if (pool && pool->is_network)
+		return err_field(err,
+			"parameters.driver: network %s does not allow %s: write it into the network's parameters, or take it out of the claim's",
+			pool->name, c->driver);
 	return err_field(err,
 		"parameters.driver: pool %s does not allow %s: add it to the pool's allowedDrivers, or take it out of the parameters",
 		pool ? pool->name : "(none)", c->driver);

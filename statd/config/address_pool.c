@@ -172,17 +172,22 @@ static int check_pool(const void *rec, struct err *err)
 		return err_set(err, ERR_INVALID, "ranges: %s",
 			sources > 1 ? "excludes ipam and dhcp, which exclude each other" : "is missing, and so are ipam and dhcp");
 	if (!has_ranges && (pool->node_local.set || pool->per_node.set))
-		return err_set(err, ERR_INVALID, "%s: is for a pool with ranges: remove it",
+		return err_set(err, ERR_INVALID, "%s: is for ranges, not for dhcp or ipam: remove it",
 			pool->per_node.set ? "addressesPerNode" : "nodeLocal");
 	if (pool->node_local.v && pool->per_node.set)
-		return err_set(err, ERR_INVALID, "addressesPerNode: the ranges of a pool with nodeLocal are not divided: remove one of them");
+		return err_set(err, ERR_INVALID, "addressesPerNode: ranges with nodeLocal are not divided: remove one of them");
 	if (pool->discovery.v && pool->routes.n > MAX_LINK_ROUTES - DISCOVERY_ROUTES)
 		return err_set(err, ERR_INVALID, "routes: at most %d are allowed with discovery", MAX_LINK_ROUTES - DISCOVERY_ROUTES);
 	if (pool->reconciler_disabled.set && !pool->ipam)
-		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for a pool with the plugin whereabouts: remove it");
+		return err_set(err, ERR_INVALID, "reconcilerDisabled: is for the plugin whereabouts: remove it");
 	return pool->ipam ? check_plugin(pool, err) : check_one_range_each(pool, err);
 }
 REC_DESC(rec_address_pool, struct address_pool, "an address pool", pool_fields, check_pool, "IP addresses for pods");
+
+struct title address_pool_title(const struct address_pool *pool)
+{
+	return title_of_address_pool(pool->name, pool->is_network);
+}
 
 /* --- pools that give no address ----------------------------------------------------------- */
 
@@ -195,8 +200,8 @@ int address_pool_check_safe(const struct address_pool *pool, struct err *err)
 	if (!str_equal(type, "whereabouts") || pool->reconciler_disabled.v)
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"address pool %s: the reconciler of whereabouts would give the addresses of running pods to other pods: use ranges in a ClusterConfig, or switch the reconciler off and set reconcilerDisabled",
-		pool->name);
+		"%s: the reconciler of whereabouts would give the addresses of running pods to other pods: use ranges in a ClusterConfig, or switch the reconciler off and set reconcilerDisabled",
+		address_pool_title(pool).s);
 }
 
 int address_pool_check_part(const struct address_pool *pool, struct err *err)
@@ -204,8 +209,8 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err)
 	if (pool->without_part.n == 0)
 		return 0;
 	return err_set(err, ERR_BUSY,
-		"address pool %s: the operator has no part of %s left for this node",
-		pool->name, pool->without_part.v[0]);
+		"%s: the operator has no part of %s left for this node",
+		address_pool_title(pool).s, pool->without_part.v[0]);
 }
 
 /* --- lookup ------------------------------------------------------------------------------- */

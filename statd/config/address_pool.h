@@ -5,6 +5,7 @@
  * whatever an IPAM plugin of CNI or a DHCP server has. */
 
 #include "common/kube/objects/address_pool_fields.h"
+#include "statd/config/title.h"
 
 extern const struct rec_desc rec_address_pool;
 
@@ -13,6 +14,7 @@ struct address_pool_list {
 };
 /* NULL: there is none of this name. */
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name);
+struct title address_pool_title(const struct address_pool *pool);
 
 /* Fails with the reason if no claim may use this valid pool. */
 int address_pool_check_safe(const struct address_pool *pool, struct err *err);

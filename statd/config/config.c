@@ -17,6 +17,7 @@
 #include "common/kube/objects/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "statd/config/network_messages.h"
 #include "statd/config/network_spaces.h"
 
 #define MAX_POOLS   1024 /* they are named by people */
@@ -159,6 +160,7 @@ static RECORD(rec_metadata, struct metadata, "metadata", NULL, "what Kubernetes 
 
 struct source {
 	json_t *root;
+	const json_t *written; /* root before the networks were expanded */
 	const struct doc *doc; /* or NULL */
 };
 
@@ -183,18 +185,35 @@ static const json_t *node_at(const json_t *node, const char *path)
 	return node;
 }
 
+/* For a path into a pool or address pool that the expansion has added: that of the network's own field. Any other
+ * path is copied. */
+static char *path_as_written(const struct source *src, const char *path)
+{
+	const bool is_pool = str_has_prefix(path, "spec.pools[");
+	cleanup_free char *entry = xmemdup0(path, strcspn(path, "]") + (strchr(path, ']') != NULL));
+
+	if ((is_pool || str_has_prefix(path, "spec.addressPools[")) && !node_at(src->written, entry))
+		JSON_FOR_EACH_AT (i, network, node_at(src->written, "spec.networks"))
+			if (str_equal(text_at(network, "name"), text_at(node_at(src->root, entry), "name")))
+				return xasprintf("spec.networks[%zu].%s", i, is_pool ? "parent" : "ranges");
+	return xstrdup(path);
+}
+
 /* 0: there was no text, or not one whose lines are known. */
 static unsigned line_at(const struct source *src, const char *path)
 {
-	return src->doc ? doc_line(src->doc, node_at(src->root, path)) : 0;
+	const json_t *root = str_has_prefix(path, "spec.networks[") ? src->written : src->root;
+
+	return src->doc ? doc_line(src->doc, node_at(root, path)) : 0;
 }
 
 /* "line 9", or else the path itself. */
 static char *place_name(const struct source *src, const char *path)
 {
-	unsigned line = line_at(src, path);
+	cleanup_free char *written = path_as_written(src, path);
+	unsigned line = line_at(src, written);
 
-	return line ? xasprintf("line %u", line) : xstrdup(path);
+	return line ? xasprintf("line %u", line) : take_ptr(written);
 }
 
 static void wrap_file(const struct source *src, const char *path, struct err *err)
@@ -210,13 +229,14 @@ static void wrap_file(const struct source *src, const char *path, struct err *er
 __attribute__((format(printf, 4, 5))) static int refuse(
 	const struct source *src, const char *path, struct err *err, const char *fmt, ...)
 {
+	cleanup_free char *written = path_as_written(src, path);
 	va_list ap;
 
 	va_start(ap, fmt);
 	(void)err_vset(err, ERR_INVALID, fmt, ap);
 	va_end(ap);
-	(void)err_wrap_field(err, "%s", path);
-	wrap_file(src, path, err);
+	(void)err_wrap_field(err, "%s", written);
+	wrap_file(src, written, err);
 	if (collects(src))
 		rec_source_add_mistake(doc_source(src->doc), err);
 	return -1;
@@ -289,6 +309,9 @@ static int refuse_repeated(const struct source *src, struct mentions *m, const c
 	if (!again)
 		return 0;
 	place = place_name(src, first->path);
+	if (pools && pools->pools.v[again->owner].is_network) /* these follow the pools of the long form */
+		return refuse(src, again->path, err, "%s is also in %s (at %s)", again->text,
+			pool_title(&pools->pools.v[first->owner]).s, place);
 	buf_printf(&text, "%s: %s", what, again->text);
 	if (pools)
 		buf_printf(&text, " on pools %s and %s", pools->pools.v[first->owner].name,
@@ -565,6 +588,7 @@ static int decode_expanded(struct source *src, struct node_config *ret, struct e
 	config_fini(ret);
 	rc = decode_object(src, ret, err);
 	ret->spec.networks = networks;
+	networks_mark_pools(&networks, &ret->spec.pools, &ret->spec.address_pools);
 	return rc;
 }
 
@@ -625,7 +649,7 @@ static void read_service_addresses(const struct source *src, struct node_config 
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
-	struct source src = {.root = json_incref((json_t *)(uintptr_t)root), .doc = doc};
+	struct source src = {.root = json_incref((json_t *)(uintptr_t)root), .written = root, .doc = doc};
 	int rc;
 
 	*ret = (struct node_config){0};
@@ -634,8 +658,10 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	if (rc == 0)
 		read_service_addresses(&src, ret);
 	json_decref(src.root);
-	if (rc < 0)
-		config_fini(ret);
+	if (rc == 0)
+		return 0;
+	(doc ? network_message_add_name : network_message_replace_paths)(json_object_get(root, "spec"), err);
+	config_fini(ret);
 	return rc;
 }
 

@@ -65,7 +65,7 @@ struct node_config {
 };
 
 /* ERR_INVALID for whatever is wrong in it. doc is where root stood in a text, for lines in
- * errors, or NULL. node_name: what metadata.name must be; NULL: anything valid. *ret is zeroed
+ * errors, or NULL; then an error has a network's name in place of its path. node_name: what metadata.name must be; NULL: anything valid. *ret is zeroed
  * before, and after a failure. */
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err);

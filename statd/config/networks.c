@@ -111,6 +111,16 @@ bool network_has_entry(const struct network *n, const char *entry)
 	return str_equal(entry, n->parent) || pattern_matches(n->parent, entry);
 }
 
+char *networks_describe_lack(const struct network_list *networks, const struct lack *lack)
+{
+	const struct network *n =
+		lack->entry && lack->cause ? LIST_FIND(networks, name, lack->entry) : NULL;
+
+	if (!n || n->type.v >= NETWORK_SRIOV)
+		return xstrdup(lack->message);
+	return xasprintf("network %s: %s", n->name, lack->cause);
+}
+
 static const struct rec_desc *iface_table(const struct manager_type *manager)
 {
 	size_t i = 0;
@@ -147,7 +157,17 @@ static int add_children(const struct expansion *x, json_t *section,
 		(json_int_t)(n->count.set                     ? n->count.v
 			     : str_equal(n->mode, "passthru") ? 1
 							      : x->default_children));
+	json_int_t total = json_integer_value(json_object_get(iface, "count"));
 
+	JSON_FOR_EACH (earlier, json_object_get(section, "ifaces"))
+		total += json_integer_value(json_object_get(earlier, "count"));
+	if (total > NODE_CHILDREN) {
+		json_decref(iface);
+		return refuse(x, "count",
+			"with this network a node has %" JSON_INTEGER_FORMAT
+			" devices, and it can have %d: lower the count of a network",
+			total, NODE_CHILDREN);
+	}
 	network_copy_fields(iface, x->written, table);
 	if (!n->shared.set && network_can_be_shared(n) &&
 		json_is_true(json_object_get(x->spec, "sharedNetworks")))
@@ -449,4 +469,23 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		(void)json_object_del(result, "addressPools");
 	*ret = json_incref(result);
 	return 0;
+}
+
+/* The operator moves a network's ranges to an address pool of the same name, and refers to that. */
+static bool has_own_addresses(const struct network *n)
+{
+	return n->subnet || n->address || n->addresses.ranges.n > 0 || n->dhcp.v ||
+	       n->addresses.ipam || str_equal(n->address_pool, n->name);
+}
+
+void networks_mark_pools(const struct network_list *networks, struct pool_list *pools,
+	struct address_pool_list *address_pools)
+{
+	LIST_FOR_EACH (struct pool, pool, &pools->pools)
+		pool->is_network = LIST_FIND(networks, name, pool->name) != NULL;
+	LIST_FOR_EACH (struct address_pool, pool, &address_pools->pools) {
+		const struct network *n = LIST_FIND(networks, name, pool->name);
+
+		pool->is_network = n && has_own_addresses(n);
+	}
 }

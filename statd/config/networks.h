@@ -7,6 +7,7 @@
  * used only for the node's status.
  */
 
+#include "common/wire/lack.h"
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 
@@ -60,9 +61,15 @@ struct network_list {
 int networks_expand(const json_t *spec, const struct network_list *networks,
 	const struct rec_source *source, json_t **ret, struct err *err);
 
+/* Sets is_network in the pools and address pools of the long form that stand for these networks. */
+void networks_mark_pools(const struct network_list *networks, struct pool_list *pools,
+	struct address_pool_list *address_pools);
+
 /* Whether one device with capacity can stand for all that the network has on a node. */
 bool network_can_be_shared(const struct network *n);
 /* The name of the manager that offers its devices. */
 const char *network_manager(const struct network *n);
 /* Whether the network's devices come from this entry of that manager's section, as in struct lack. */
 bool network_has_entry(const struct network *n, const char *entry);
+/* The message of a manager's lack, with "network lan" where the manager says "group lan". The caller's. */
+char *networks_describe_lack(const struct network_list *networks, const struct lack *lack);

@@ -502,6 +502,25 @@ const struct pool *pool_find(const struct pool_list *pools, const char *name)
 	return LIST_FIND(&pools->pools, name, name);
 }
 
+struct title pool_title(const struct pool *pool)
+{
+	return title_of_pool(pool->name, pool->is_network);
+}
+
+struct title pool_title_by_name(const struct pool_list *pools, const char *name)
+{
+	const struct pool *found = pools && name ? pool_find(pools, name) : NULL;
+	bool are_networks = true;
+
+	if (found)
+		return pool_title(found);
+	if (!pools)
+		return title_of_pool(name, false);
+	LIST_FOR_EACH (const struct pool, pool, &pools->pools)
+		are_networks &= pool->is_network;
+	return title_of_pool(name, are_networks);
+}
+
 struct packed *pool_attributes(const struct pool_list *pools, const char *pool_name, const struct manager_type *manager,
 	const struct device *device)
 {

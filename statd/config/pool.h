@@ -9,6 +9,7 @@
 #include "common/record/rec.h"
 #include "statd/config/limits.h"
 #include "statd/config/manager_types.h"
+#include "statd/config/title.h"
 
 /* A device matches if every non-empty list matches it. The manager's type declares the meaning of
  * each list for its devices. Names of interfaces may be alternative ones, and patterns. */
@@ -49,6 +50,7 @@ struct pool {
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing;
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
+	bool is_network;      /* no field: it stands for an entry of spec.networks */
 };
 #define POOL_VIRTUAL  "virtualFunctions"
 #define POOL_PHYSICAL "physicalFunctions"
@@ -132,6 +134,11 @@ int64_t pool_memlock(const struct pool *pool);
 
 /* The pool of this name, or NULL. */
 const struct pool *pool_find(const struct pool_list *pools, const char *name);
+
+struct title pool_title(const struct pool *pool);
+/* A name that pools lacks, as after a removal, counts as a network's unless there are pools of the long form.
+ * pools may be NULL. */
+struct title pool_title_by_name(const struct pool_list *pools, const char *name);
 
 /* NULL is fine for both. */
 struct multus_device *multus_copy(const struct multus_device *from);

@@ -270,6 +270,8 @@ static void on_attached(
 	strlist_fini(&run->devices); /* they have rows now */
 	for (size_t i = 0; i < run->claims.n; i++)
 		take_addresses(run, run->claims.v[i]);
+	LIST_FOR_EACH (const struct network, network, &run->s->config.spec.networks)
+		strlist_add_once(&run->result.networks, network->name);
 	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
 		"a command has its devices");
 	rpc_reply(take_ptr(run->call), &run->result, NULL);
@@ -345,6 +347,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 		.driver_name = s->config.spec.driver_name,
 		.node_name = s->config.node_name,
 		.tables = &s->tables,
+		.pools = &s->config.spec.pools,
 		.taken = &taken,
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
 	};

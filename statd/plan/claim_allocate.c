@@ -227,12 +227,12 @@ static bool has_taint(const struct device_row *row)
 	return false;
 }
 
-static int refuse_faulty(const struct device_row *row, const char *pool, struct err *err)
+static int refuse_faulty(const struct device_row *row, const char *noun, const char *pool, struct err *err)
 {
 	cleanup_free char *faults = faults_describe(row);
 
-	return err_set(err, ERR_BUSY, "too few devices of pool \"%s\" are free and without a fault; device %s has %s",
-		pool, row->name, faults);
+	return err_set(err, ERR_BUSY, "too few devices of %s \"%s\" are free and without a fault; device %s has %s",
+		noun, pool, row->name, faults);
 }
 
 /* What has been chosen for a claim so far. */
@@ -269,6 +269,7 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 	cleanup_free char *pool = pool_of_class(r->exactly->class, c->rules->driver_name);
 	const struct table_row *at = table_first(c->rules->tables->devices);
 	const struct device_row *faulty = NULL;
+	const char *noun;
 	size_t in_pool = 0, found = 0;
 
 	for (; at && found < n; at = table_next(at)) {
@@ -288,13 +289,14 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 	}
 	if (found == n)
 		return 0;
+	noun = pool_title_by_name(c->rules->pools, pool).noun;
 	if (in_pool == 0)
 		return err_set(err, ERR_NOT_FOUND,
-			"no pool \"%s\" has devices; 'statctl pools' lists the pools", pool);
+			"no %s \"%s\" has devices; 'statctl pools' lists the %ss", noun, pool, noun);
 	if (faulty)
-		return refuse_faulty(faulty, pool, err);
-	return err_set(err, ERR_BUSY, "%zu of the %zu devices of pool \"%s\" are free%s, %zu are wanted",
-		found, in_pool, pool, r->exactly->capacity ? " and have this capacity left" : "", n);
+		return refuse_faulty(faulty, noun, pool, err);
+	return err_set(err, ERR_BUSY, "%zu of the %zu devices of %s \"%s\" are free%s, %zu are wanted",
+		found, in_pool, noun, pool, r->exactly->capacity ? " and have this capacity left" : "", n);
 }
 
 static int choose_all(struct choice *c, const struct devices *wanted, struct err *err)

@@ -10,11 +10,13 @@
  */
 
 #include "common/wire/api_front.h"
+#include "statd/config/pool.h"
 #include "statd/tables/schema.h"
 
 struct allocate_rules {
 	const char *driver_name, *node_name;
 	const struct tables *tables;
+	const struct pool_list *pools; /* for messages; may be NULL */
 	const struct strlist *taken; /* devices that a claim has without a row in the allocations table */
 	bool warn_unknown;           /* unknown parameters are no error */
 };

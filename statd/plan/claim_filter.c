@@ -37,8 +37,8 @@ int filter_fits(const struct pool *pool, const struct manager_type *manager,
 	if (field_of_claim(config))
 		return err_field(err, "parameters.%s: cannot be enforced, because %s",
 			field_of_claim(config), why);
-	return err_set(err, ERR_INVALID, "pool %s has %s, which cannot be enforced, because %s",
-		pool->name, pool_filter_field(pool), why);
+	return err_set(err, ERR_INVALID, "%s has %s, which cannot be enforced, because %s",
+		pool_title(pool).s, pool_filter_field(pool), why);
 }
 
 static const struct pool *pool_of(const struct pool_list *pools, const struct alloc_row *row)

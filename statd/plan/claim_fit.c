@@ -21,8 +21,8 @@ static int check_pool(const struct pool *pool, struct device_config *config,
 	if (!wanted || (pool && (!*pool->name || strcmp(pool->name, wanted) == 0)))
 		return 0;
 	return err_field(err,
-		"parameters.pool: is %s, and %s is in %s%s. If the configuration has changed, delete the pod to get another device.",
-		wanted, subject, pool ? "pool " : "no pool", pool ? pool->name : "");
+		"parameters.pool: is %s, and %s is in %s. If the configuration has changed, delete the pod to get another device.",
+		wanted, subject, pool ? pool_title(pool).s : "no network or pool");
 }
 
 int plan_fit(const struct pool *pool, struct plan_item *item, struct candidate *candidate,
@@ -139,8 +139,9 @@ static int try_example(const struct device_config *config, const struct pool *po
 int examples_fit(const struct examples *examples, const struct pool *pool,
 	const struct device_config *config, struct example_fit *ret, struct err *err)
 {
-	cleanup_free char *subject = *pool->name ? xasprintf("a device of pool %s", pool->name)
-						 : xstrdup("the device");
+	cleanup_free char *subject = *pool->name
+					     ? xasprintf("a device of %s", pool_title(pool).s)
+					     : xstrdup("the device");
 	int best = -1, outcome = -1;
 	struct err refusal, unused;
 
@@ -183,7 +184,7 @@ int parameters_check_any_device(const struct device_config *config, struct err *
 
 	if (bytes + STATE_BYTES > CLAIM_DATA_MAX)
 		return err_set(err, ERR_INVALID,
-			"parameters: take %zu bytes of the claim's status, which has %d for them and up to %d of the device's own state: use fewer addresses, routes, rules or neighbors, and put a long filter into the pool",
+			"parameters: take %zu bytes of the claim's status, which has %d for them and up to %d of the device's own state: use fewer addresses, routes, rules or neighbors, and put a long filter into the network or pool",
 			bytes, CLAIM_DATA_MAX, STATE_BYTES);
 	if (parameters_fit(config, KINDS_ANY, "the device", err) < 0)
 		return -1;

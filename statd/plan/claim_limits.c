@@ -159,9 +159,9 @@ static int name_limit(const struct pool *pool, const struct limit *limit, const 
 	for (size_t i = 0; i < MIN(list->n, (size_t)MAX_SHOWN); i++)
 		buf_printf(&allowed, "%s%s", i ? ", " : "", list->v[i]);
 	return err_field(err,
-		"%s is not allowed in namespace %s by limits[%zu].%s of pool %s (%s%s)",
+		"%s is not allowed in namespace %s by limits[%zu].%s of %s (%s%s)",
 		what.message, namespace, (size_t)(limit - pool->limits.v), list_name,
-		pool->name, list->n ? allowed.data : "empty",
+		pool_title(pool).s, list->n ? allowed.data : "empty",
 		list->n > MAX_SHOWN ? ", ..." : "");
 }
 
@@ -195,9 +195,9 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 
 		if (row && row->limit == LIMIT_HARDWARE_ADDRESS)
 			return err_field(err,
-				"parameters.%s: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses and does not list it in parameters",
+				"parameters.%s: setting it in a claim is not allowed in namespace %s by limits[%zu] of %s, which limits addresses and does not list it in parameters",
 				use->own->v[i], use->namespace,
-				(size_t)(limit - pool->limits.v), pool->name);
+				(size_t)(limit - pool->limits.v), pool_title(pool).s);
 	}
 	return 0;
 }
@@ -227,8 +227,8 @@ static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
 		return 0;
 	return err_field(err,
-		"parameters.rdma: setting it in a claim for a child is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
-		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
+		"parameters.rdma: setting it in a claim for a child is not allowed in namespace %s by limits[%zu] of %s, which limits addresses or VLANs and does not list it in parameters",
+		use->namespace, (size_t)(limit - pool->limits.v), pool_title(pool).s);
 }
 
 /* On such a device AF_XDP in zero-copy mode hands frames straight to the adapter, with any address and VLAN. */
@@ -239,8 +239,8 @@ static int check_netkit(const struct pool *pool, const struct limit *limit,
 		limit->parameters.v || !(limit->vlans.v || limit_has_addresses(limit)))
 		return 0;
 	return err_field(err,
-		"parameters.rxQueue.netkit: setting it in a claim is not allowed in namespace %s by limits[%zu] of pool %s, which limits addresses or VLANs and does not list it in parameters",
-		use->namespace, (size_t)(limit - pool->limits.v), pool->name);
+		"parameters.rxQueue.netkit: setting it in a claim is not allowed in namespace %s by limits[%zu] of %s, which limits addresses or VLANs and does not list it in parameters",
+		use->namespace, (size_t)(limit - pool->limits.v), pool_title(pool).s);
 }
 
 static int check_limit(const struct pool *pool, const struct limit *limit,

@@ -420,8 +420,8 @@ static int check_keeps_filter(const struct making *m, const struct plan_item *it
 	if (!earlier)
 		return 0;
 	return err_set(err, ERR_INVALID,
-		"device %s has left pool %s, whose packet filter this claim may need: delete the pod, and its claim unless that is from a template",
-		item->result->device, earlier);
+		"device %s has left %s, whose packet filter this claim may need: delete the pod, and its claim unless that is from a template",
+		item->result->device, pool_title_by_name(m->rules->pools, earlier).s);
 }
 
 /* Gives the item its pool and its parameters. */
@@ -434,8 +434,8 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 
 	if (!pool && m->rules->pools && pools_restrict_claims(m->rules->pools))
 		return err_set(err, ERR_INVALID,
-			"device %s is no longer in a pool, so it is unknown which limits and filters apply: delete the pod to get another device",
-			device->name);
+			"device %s is no longer in a %s, so it is unknown which limits and filters apply: delete the pod to get another device",
+			device->name, pool_title_by_name(m->rules->pools, "").noun);
 	item->logical_pool = xstrdup(pool ? pool->name : "");
 	if (annotation_apply(item, pool, m->rules->address_pools, err) < 0 ||
 		own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)

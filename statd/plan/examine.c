@@ -222,8 +222,8 @@ static int fit_pool(const struct asking *a, const struct known_pool *known, stru
 		rc = examples_fit(&known->examples, &known->pool, &config, ret, err);
 	if (rc == 0 && address_pool && !json_object_get(known->address_pools, address_pool))
 		rc = err_field(err,
-			"parameters.interface.addressPool: no configuration with pool %s has an address pool \"%s\"",
-			known->pool.name, address_pool);
+			"parameters.interface.addressPool: no configuration with %s has an address pool \"%s\"",
+			pool_title(&known->pool).s, address_pool);
 	rec_fini(&rec_device_config, &config);
 	return rc;
 }

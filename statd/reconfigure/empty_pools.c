@@ -17,8 +17,8 @@ static char *explain_nearest(
 
 	if (why)
 		return xasprintf("it refuses device %s because %s", row->name, why);
-	return xasprintf("device %s also matches pool %s, which comes first", row->name,
-		pool_resolve(&s->config.spec.pools, manager, row->device, NULL)->name);
+	return xasprintf("device %s also matches %s, which comes first", row->name,
+		pool_title(pool_resolve(&s->config.spec.pools, manager, row->device, NULL)).s);
 }
 
 /* The pool of a network names its devices, so those that it refuses are of other networks. */
@@ -91,7 +91,8 @@ void empty_pools_describe(const struct statd *s, struct strlist *to)
 		cleanup_free char *why = empty_pool_reason(s, pool);
 
 		if (why)
-			strlist_printf(to, "pool %s is empty: %s", pool->name, why);
+			strlist_printf(to, "%s %s: %s", pool_title(pool).s,
+				pool->is_network ? "has no device" : "is empty", why);
 	}
 }
 

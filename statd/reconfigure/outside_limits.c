@@ -30,8 +30,7 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 	}
 	if (n <= MAX_DESCRIBED)
 		return;
-	strlist_printf(to,
-		"%zu more devices are outside the limits of their pools: see the log",
+	strlist_printf(to, "%zu more devices are outside their limits: see the log",
 		n - MAX_DESCRIBED);
 }
 

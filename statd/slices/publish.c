@@ -193,8 +193,10 @@ static void place_allocated(
 		ret->note = note_pools("device has allocations from multiple pools", &names);
 		ret->level = LOG_ERROR;
 	} else if (!pool || !pool->filter) {
-		ret->note = note_pools(
-			"device has an allocation from a pool that is not configured", &names);
+		cleanup_free char *text = xasprintf("device has an allocation from a %s that is not configured",
+			pool_title_by_name(pools, names.v[0]).noun);
+
+		ret->note = note_pools(text, &names);
 	} else {
 		ret->pool = pool->name;
 		ret->multus = multus_copy(first->multus);
@@ -221,7 +223,7 @@ static void place_free(
 	}
 	ret->pool = pool->name;
 	if (names.n > 1) {
-		ret->note = note_pools("device matches multiple pools", &names);
+		ret->note = note_pools(pool->is_network ? "device matches multiple networks" : "device matches multiple pools", &names);
 		ret->level = LOG_ERROR;
 	}
 }

@@ -17,12 +17,14 @@ static void note_pool(const struct address_pool *pool, const struct taken_addres
 	both = ip_set_common(&ranges, &of_node);
 	if (both.n > 0)
 		strlist_printf(to,
-			"address pool %s: its ranges have %" PRIu64
-			" of the node's addresses and next hops, such as %s, which are skipped; set rangeStart and rangeEnd to addresses that no other host may get",
-			pool->name, ip_set_count(&both), ip_format(both.v[0].first, first));
+			"%s: its ranges have %" PRIu64
+			" of the node's addresses and next hops, such as %s, which are skipped; set %s to addresses that no other host may get",
+			address_pool_title(pool).s, ip_set_count(&both),
+			ip_format(both.v[0].first, first),
+			pool->is_network ? "range" : "rangeStart and rangeEnd");
 	if (answers)
-		strlist_printf(to, "address pool %s: addresses of other hosts are skipped: %s",
-			pool->name, answers);
+		strlist_printf(to, "%s: addresses of other hosts are skipped: %s",
+			address_pool_title(pool).s, answers);
 }
 
 /* One address of one row. */

@@ -23,11 +23,15 @@ void judge_lacks_of_peers(
 	const struct statd *s, struct lacks *of_networks, struct lacks *others)
 {
 	for (enum peer_role role = 0; role < PEER_ROLE_MAX; role++)
-		LIST_FOR_EACH (const struct lack, lack, &s->peers.peer[role].lacks)
+		LIST_FOR_EACH (const struct lack, lack, &s->peers.peer[role].lacks) {
+			cleanup_free char *text =
+				networks_describe_lack(&s->config.spec.networks, lack);
+
 			(void)lacks_add(
 				is_lack_of_network(s, role, lack) ? of_networks : others,
 				lack->code, lack->entry, lack->subject, "%s: %s",
-				peer_role_name(role), lack->message);
+				peer_role_name(role), text);
+		}
 }
 
 /* The caller frees the result. */

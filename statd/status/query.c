@@ -301,11 +301,15 @@ static void add_peers(const struct statd *s, struct status_result *r)
 static void add_notes(const struct statd *s, struct status_result *r)
 {
 	for (int role = 0; role < PEER_ROLE_MAX; role++) {
-		const struct strlist *notes = &s->peers.peer[role].notes;
+		const struct peer *peer = &s->peers.peer[role];
 
-		for (size_t i = 0; i < notes->n; i++)
-			strlist_printf(&r->notes, "%s: %s",
-				peer_role_name((enum peer_role)role), notes->v[i]);
+		for (size_t i = 0; i < peer->notes.n; i++) {
+			const struct lack *lack = LIST_FIND(&peer->lacks, message, peer->notes.v[i]);
+			cleanup_free char *note =
+				lack ? networks_describe_lack(&s->config.spec.networks, lack) : xstrdup(peer->notes.v[i]);
+
+			strlist_printf(&r->notes, "%s: %s", peer_role_name((enum peer_role)role), note);
+		}
 	}
 }
 
@@ -460,7 +464,8 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	r.state.v = state_of(s, &r.missing);
 	r.state.set = true;
 	if (r.state.v == NODE_SERVING && !publish_first(&s->tables))
-		strlist_printf(&r.notes, "no device is in a pool, so no claim can get one: %s",
+		strlist_printf(&r.notes, "no device is in a %s, so no claim can get one: %s",
+			s->config.spec.networks.n ? "network" : "pool",
 			s->config.spec.pools.pools.n ? "'statctl pools' says why"
 				: "the configuration has no network or pool, as when no ClusterConfig selects the node");
 	add_peers(s, &r);
@@ -508,6 +513,7 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 					  : NULL,
 			.why_empty = empty_pool_reason(s, p),
 			.anti_spoofing = p->anti_spoofing,
+			.is_network = {p->is_network, p->is_network},
 		};
 		rec_copy(&rec_packet_filter, &r.pools.v[i].packets, &p->packets);
 		strlist_add_all(&r.pools.v[i].offer, &p->offer);

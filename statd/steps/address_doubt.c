@@ -159,7 +159,7 @@ void address_report_skipped(
 	struct goal *g, struct allocation *a, const char *address, const char *why)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *source = row_address_source(g->s, row);
 	cleanup_free char *note =
 		xasprintf("%s: %s is skipped, because %s", source, address, why);
 

@@ -14,7 +14,11 @@ static void on_taken(struct goal *g, struct allocation *a, const struct err *err
 	struct err failure;
 
 	if (err) {
-		goal_fail(g, err);
+		cleanup_free char *source = row_address_source(g->s, allocation_row(g, a));
+
+		failure = *err;
+		(void)err_wrap(&failure, "%s", source);
+		goal_fail(g, &failure);
 		return;
 	}
 	allocation_take(g, a, &row);
@@ -41,9 +45,8 @@ static void take(struct goal *g, const struct alloc_row *row, const struct addre
 		goal_call(g, PEER_IPAM_CNI, API_ADDRESS_TAKE, &request, NULL, on_taken);
 		return;
 	}
-	(void)err_set(&err, ERR_UNAVAILABLE,
-		"address pool %s needs ipam-cni, which is not connected; %s", pool->name,
-		peer_advice(PEER_IPAM_CNI));
+	(void)err_set(&err, ERR_UNAVAILABLE, "%s needs ipam-cni, which is not connected; %s",
+		address_pool_title(pool).s, peer_advice(PEER_IPAM_CNI));
 	goal_fail(g, &err);
 }
 

@@ -123,7 +123,7 @@ static int give_up_asking(struct goal *g, const struct allocation *a, struct err
 {
 	const struct ip_set all = {
 		&(struct ip_span){.last = {.high = UINT64_MAX, .low = UINT64_MAX}}, 1};
-	cleanup_free char *source = row_address_source(allocation_row(g, a));
+	cleanup_free char *source = row_address_source(g->s, allocation_row(g, a));
 	cleanup_free char *answers = taken_describe_answers(&g->s->address_turns.taken,
 		row_address_space(g->s, allocation_row(g, a)), &all,
 		now_ms() - a->search.since_ms);
@@ -139,7 +139,7 @@ static int take_conflict_of_lease(
 	struct goal *g, struct allocation *a, size_t i, const char *mac)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *source = row_address_source(g->s, row);
 	struct err err;
 
 	if (config_mac(row->config) && strcasecmp(config_mac(row->config), mac) == 0) {

@@ -44,7 +44,7 @@
 int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err)
 {
 	static const enum peer_role needed[] = {PEER_IPAM_DHCP, PEER_NETNSD_DHCP};
-	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *source = row_address_source(s, row);
 
 	if (!manager_type_parse(row->manager)->moves_link || !row_needs_attach(row))
 		return err_set(err, ERR_INVALID,
@@ -377,7 +377,7 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	struct err wrapped;
 
 	if (err) {
-		cleanup_free char *source = row_address_source(allocation_row(g, a));
+		cleanup_free char *source = row_address_source(g->s, allocation_row(g, a));
 
 		wrapped = *err;
 		(void)err_wrap(&wrapped, "%s", source);

@@ -234,9 +234,12 @@ void step_filter(struct goal *g, struct allocation *a)
 	if (!differs(wanted, filter_present(row).rules)) { /* only its problem is over */
 		set_present(g, a, wanted);
 	} else if (filter_is_unknown(&g->s->config.spec.pools, row)) {
+		const struct title title =
+			pool_title_by_name(&g->s->config.spec.pools, row->logical_pool);
+
 		(void)err_set(&err, ERR_INVALID,
-			"pool %s had a filter, and is no longer in the configuration: restore the pool, or delete the pod",
-			row->logical_pool);
+			"%s had a filter, and is no longer in the configuration: restore the %s, or delete the pod",
+			title.s, title.noun);
 		link_step_failed(g, a, &err, SETTING_FILTER, false);
 	} else if (begin_change(g, a, wanted)) {
 		call_filter(g, a);

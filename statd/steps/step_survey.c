@@ -92,7 +92,7 @@ int address_skip(
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
 	const char *address = address_at(g, a, i);
-	cleanup_free char *source = row_address_source(row);
+	cleanup_free char *source = row_address_source(g->s, row);
 
 	if (pool && address_pool_range_of_pod(
 			    pool, row->claim_namespace, row->pod_name, is_ipv6(address)))

@@ -250,8 +250,8 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");
-	note = xasprintf("device %s of pool %s has new values for: %s", row->device_name,
-		row->logical_pool, list);
+	note = xasprintf("device %s of %s has new values for: %s", row->device_name,
+		pool_title_by_name(&g->s->config.spec.pools, row->logical_pool).s, list);
 	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
 		EVENT_DEVICE_UPDATED, note);

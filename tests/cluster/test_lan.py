@@ -100,7 +100,7 @@ def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
     wrong = network | {"range": "192.0.3.1-192.0.3.9"}
     operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"networks": [wrong]}}})
     wait_for(
-        lambda: "spec.networks[0]: range: 192.0.3.1 is no" in str(node.conditions()),
+        lambda: "network lan: range: 192.0.3.1 is no" in str(node.conditions()),
         30,
         node.conditions,
     )

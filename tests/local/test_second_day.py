@@ -251,9 +251,7 @@ def test_fixed_address_follows_its_pod_from_a_dead_node(cluster, upgrade):
     wait_for(lambda: cluster.is_serving(dead), SECONDS, "netclaim after the boot")
     cluster.kubectl("annotate", "pod", "survivor", "retry=now")
     wait_for(
-        lambda: (
-            "address pool other" in str(lan_pods.events_of(cluster, survivor, "PrepareWaiting"))
-        ),
+        lambda: "network other" in str(lan_pods.events_of(cluster, survivor, "PrepareWaiting")),
         SECONDS,
     )
     lan_pods.delete(cluster, "successor")

@@ -97,8 +97,8 @@ class Case:
                 "wrong gateway", lambda: self.change_network(network | {"gateway": wrong}), (wrong,)
             ),
             Break("closed", lambda: self.change_network(network | {"egress": []}), ("egress",)),
-            Break("renamed", lambda: keep_filter(network | {"name": "office"}), ("pool lan",)),
-            Break("removed", lambda: keep_filter(other), ("pool lan",)),
+            Break("renamed", lambda: keep_filter(network | {"name": "office"}), ("network lan",)),
+            Break("removed", lambda: keep_filter(other), ("network lan",)),
         ]
 
     def choose_break(self, network, routing_before):

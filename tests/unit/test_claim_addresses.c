@@ -222,7 +222,7 @@ static const struct taking {
 		"invalid: the route to default has viaRouter, but address pool lan names no IPv4 router: give the route a gateway"},
 	{.name = "no such pool",
 		OTHER("}]}"),
-		"invalid: parameters.interface.addressPool: the configuration of this node has no address pool \"lan\""},
+		"invalid: parameters.interface.addressPool: the configuration of this node has no address pool \"lan\", and no such network with addresses"},
 	{.name = "no pool", LAN(TWO), "", .link = "{}"},
 	{.name = "another pool in the same space",
 		LAN(TWO),

@@ -35,6 +35,7 @@ struct address_pool {
 	struct strlist without_part; /* subnets of which it has none for this node */
 	struct REC_LIST(struct address_range) subnets; /* address_subnets.h */
 	struct rec_bool reconciler_disabled;           /* of whereabouts */
+	bool is_network; /* no field: it has the addresses of the network of its name */
 };
 
 int check_address_space(const char *text, struct err *err);

@@ -292,7 +292,7 @@ json_t *network_divided_pool(const json_t *network)
 	cleanup_ip_set struct ip_set ranges = {0};
 
 	if (json_object_get(pool, "dhcp") || json_object_get(pool, "ipam") ||
-		json_object_get(network, "addressPool") ||
+		json_object_get(network, "addressPool") || !*text_at(network, "name") ||
 		!address_ranges_of_pool(pool, &ranges))
 		return NULL;
 	return json_incref(pool);

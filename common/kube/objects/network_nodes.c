@@ -57,6 +57,7 @@ static void add_referenced_pools(json_t *spec, const json_t *all_networks)
 
 	add_references(missing, json_object_get(spec, "networks"));
 	add_references(missing, json_object_get(spec, "pools"));
+	(void)json_object_del(missing, ""); /* of entries that refer to none */
 	JSON_FOR_EACH (network, json_object_get(spec, "networks"))
 		(void)json_object_del(missing, text_at(network, "name"));
 	(void)json_array_extend(pools, json_object_get(spec, "addressPools"));

@@ -61,7 +61,7 @@ CERTAIN = {
     "driver-that-the-pool-lacks": (
         "sriov",
         [(SYSCTL, ""), ("podIfName: data0", "driver: vfio-pci")],
-        "allowedDrivers",
+        "into the network's parameters",
         0,
     ),
     "mac-of-an-ipvlan": (

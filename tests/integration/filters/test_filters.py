@@ -411,7 +411,10 @@ def test_device_that_leaves_its_pool_before_the_prepare(node, shut):
     for pools in [], [EMPTY_LAN | shut, OTHER], [OTHER | {"egress": []}], [OTHER]:
         node.change_spec(pools=pools)
         message = refusal(use.prepare)
-        assert "has left pool lan" in message and "delete the pod" in message
+        assert (
+            f"has left {'pool' if pools else 'network'} lan" in message
+            and "delete the pod" in message
+        )
     wait_for(lambda: "other" not in saved_offers(node), 10, "the unfiltered pool to be forgotten")
     node.change_spec(pools=[LAN | shut])
     with use:

@@ -115,7 +115,7 @@ def test_vf_that_moves_to_another_network_before_its_pod_starts(adapter_node):
     with Use(node, function.device, of_class["opaque"]["parameters"]):
         assert function.port.vlan[0] == 20 and "pool" not in node.rows()[0]["Config"]
     node.change_spec(networks=[b, a])
-    with pytest.raises(mprpc.Error, match=f"is a, and device {function.device} is in pool b"):
+    with pytest.raises(mprpc.Error, match=f"is a, and device {function.device} is in network b"):
         Use(node, function.device, of_class["opaque"]["parameters"]).prepare()
 
 
@@ -125,7 +125,7 @@ def test_network_without_devices_blames_no_other(adapter_node):
     node.simulation.add("ice", "port0", 1)
     gone = [{"name": "a", "parent": "eth9"}, {"name": "b", "type": "sriov", "parent": "ens9*"}]
     start(node, LAN, *gone, more=["dmgr-macvlan", "dmgr-sriov"])
-    assert "group a: parent eth9: the node has no interface" in node.notes()
+    assert "network a: parent eth9: the node has no interface" in node.notes()
     said = node.statctl("pools")
     assert "the node offers no VF of ens9*" in said and "refuses device" not in said
 
@@ -343,7 +343,7 @@ def test_check_holds_a_claim_against_its_network():
         )
         return done.stderr or done.stdout
 
-    assert re.search("request a: in the pod as net%d.*an address of pool lan", said({}), re.M)
+    assert re.search("request a: in the pod as net%d.*an address from lan", said({}), re.M)
     assert "the type macvlan" in said({"interface": {"type": "IPVLAN"}})
 
 

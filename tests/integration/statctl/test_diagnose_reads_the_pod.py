@@ -247,7 +247,7 @@ def test_filter_of_a_renamed_network(node):
         node.change_spec(networks=[closed | {"name": "office"}])
         use.attach()
         shown = node.statctl("diagnose", "web", "from", f"{HOST[0]}:80")
-        assert "no rule in ingress of pool lan" in shown and "was removed or renamed" in shown
+        assert "no rule in ingress of network lan" in shown and "was removed or renamed" in shown
         assert "filter" not in checks_of(node, "from", f"{HOST[0]}:53")
         use.pod.run("nft", "flush ruleset")
         node.change_spec()

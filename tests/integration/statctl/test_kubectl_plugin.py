@@ -172,7 +172,7 @@ def claim_of(pod, node, mac="02:00:00:00:00:01|macvlan|macvlan|0", network="lan"
 
 RUNS = ["pod|ns|web|uid|b|", "uses|web|web"]
 WAITS = "pod|ns|web|uid|||0/2 nodes are available: 2 cannot allocate all claims."
-FULL = "address pool lan has no free IPv4 address. Give the network more addresses"
+FULL = "network lan has no free IPv4 address. Give the network more addresses"
 # the pod's node, the records, and a part of the answer
 FIRST_QUESTIONS = {
     "no network": ("b", [RUNS[0]], f'has: lan, storage. Add "{DRIVER}/NAME: 1" under resources'),

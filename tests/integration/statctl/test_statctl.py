@@ -1134,7 +1134,7 @@ def test_statd_that_breaks(fake, statctl):
     (("status", "x"), "status takes no operand"),
     (("watch", "devices", "x"), "watch takes one operand only"),
     (("-o", "table", "statedb"), "statedb prints JSON only"),
-    (("explain",), "explain needs the name of a device, pool, claim or pod, or an IP address"),
+    (("explain",), "explain needs the name of a device, network, pool, claim or pod, or an IP address"),
     (("-o", "xml", "status"), 'option --output: "xml" is not table, wide, json, yaml, name or svg'),
     (("-o", "name", "status"), "status cannot print the format name"),
     (("-o", "yaml", "-w", "devices"), "devices --watch cannot print the format yaml"),

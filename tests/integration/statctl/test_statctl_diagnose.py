@@ -202,8 +202,8 @@ def test_filter(node):
         for allowed in HOST[0], f"{HOST[0]}:80", f"{HOST[0]}:510/udp":
             assert cause(node, "to", allowed) is None
         for dropped in f"{HOST[0]}:81", f"{HOST[0]}:80/UDP":
-            assert "no rule in egress of pool lan" in cause(node, "to", dropped)
-        assert "no rule in ingress of pool lan" in cause(node, "from", HOST[0])
+            assert "no rule in egress of network lan" in cause(node, "to", dropped)
+        assert "no rule in ingress of network lan" in cause(node, "from", HOST[0])
 
 
 def test_routes(node, world):

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statctl/output/titles.h"
+
+struct title pool_status_title(const struct pool_status *pool)
+{
+	return title_of_pool(pool->name, pool->is_network.v);
+}
+
+struct title pool_status_title_by_name(const struct pools_result *pools, const char *name)
+{
+	const struct pool_status *found = name ? LIST_FIND(&pools->pools, name, name) : NULL;
+	bool are_networks = true;
+
+	if (found)
+		return pool_status_title(found);
+	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
+		are_networks &= pool->is_network.v;
+	return title_of_pool(name, are_networks);
+}
