@@ -28,10 +28,11 @@ spec:
       description: Whether the configuration is valid; if not, the node continues with the last valid one.
       type: string
       jsonPath: .status.conditions[?(@.type=="Accepted")].status
-    - name: Applied
-      description: Whether the node runs this configuration, all of it.
+    - name: State
+      description: Applied if the node runs all of this configuration. With NetworkUnavailable and AddressesExhausted
+        it runs the configuration, but lacks a network or addresses. Any other word says why it does not run it.
       type: string
-      jsonPath: .status.conditions[?(@.type=="Applied")].status
+      jsonPath: .status.conditions[?(@.type=="Applied")].reason
     - name: Age
       type: date
       jsonPath: .metadata.creationTimestamp
@@ -926,6 +927,12 @@ spec:
                     mode:
                       description: Mode of macvlan or ipvlan; default bridge or l2.
                       type: string
+                    mtu:
+                      description: MTU of its pods' interfaces, short for parameters.interface.mtu; at most that
+                        of the parent.
+                      type: integer
+                      minimum: 68
+                      maximum: 65535
                     name:
                       description: Name by which pods ask for it, also of its pool and its address pool; unique
                         on a node.

@@ -7,6 +7,7 @@
  * used only for the node's status.
  */
 
+#include "common/wire/lack.h"
 #include "statd/config/address_pool.h"
 #include "statd/config/pool.h"
 
@@ -33,7 +34,7 @@ struct network {
 	char *name;
 	struct REC_ENUM_OF(enum network_type) type;
 	char *parent;
-	struct rec_int vlan, count;
+	struct rec_int vlan, mtu, count;
 	struct rec_bool shared;
 	json_t *node_selector;
 	char *subnet, *range, *address, *gateway;
@@ -60,6 +61,10 @@ struct network_list {
 int networks_expand(const json_t *spec, const struct network_list *networks,
 	const struct rec_source *source, json_t **ret, struct err *err);
 
+/* Sets is_network in the pools and address pools of the long form that stand for these networks. */
+void networks_mark_pools(const struct network_list *networks, struct pool_list *pools,
+	struct address_pool_list *address_pools);
+
 /* Whether one device with capacity can stand for all that the network has on a node. */
 bool network_can_be_shared(const struct network *n);
 /* The name of the manager that offers its devices. */
@@ -69,3 +74,5 @@ bool network_has_entry(const struct network *n, const char *entry);
 /* The network's fields, for comparing and showing. The settings of an IPAM plugin may have a password, so a hash replaces them.
  * The caller owns the result. */
 json_t *network_settings(const struct network *n);
+/* The message of a manager's lack, with "network lan" where the manager says "group lan". The caller's. */
+char *networks_describe_lack(const struct network_list *networks, const struct lack *lack);

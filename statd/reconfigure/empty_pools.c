@@ -15,7 +15,8 @@ void empty_pools_describe(const struct statd *s, struct strlist *to)
 		cleanup_free char *why = empty_pool_reason(s, pool);
 
 		if (why)
-			strlist_printf(to, "pool %s is empty: %s", pool->name, why);
+			strlist_printf(to, "%s %s: %s", pool_title(pool).s,
+				pool->is_network ? "has no device" : "is empty", why);
 	}
 }
 

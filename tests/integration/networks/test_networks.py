@@ -115,7 +115,7 @@ def test_vf_that_moves_to_another_network_before_its_pod_starts(adapter_node):
     with Use(node, function.device, of_class["opaque"]["parameters"]):
         assert function.port.vlan[0] == 20 and "pool" not in node.rows()[0]["Config"]
     node.change_spec(networks=[b, a])
-    with pytest.raises(mprpc.Error, match=f"is a, and device {function.device} is in pool b"):
+    with pytest.raises(mprpc.Error, match=f"is a, and device {function.device} is in network b"):
         Use(node, function.device, of_class["opaque"]["parameters"]).prepare()
 
 
@@ -125,7 +125,7 @@ def test_network_without_devices_blames_no_other(adapter_node):
     node.simulation.add("ice", "port0", 1)
     gone = [{"name": "a", "parent": "eth9"}, {"name": "b", "type": "sriov", "parent": "ens9*"}]
     start(node, LAN, *gone, more=["dmgr-macvlan", "dmgr-sriov"])
-    assert "group a: parent eth9: the node has no interface" in node.notes()
+    assert "network a: parent eth9: the node has no interface" in node.notes()
     said = node.statctl("pools")
     assert "the node offers no VF of ens9*" in said and "refuses device" not in said
 
@@ -182,6 +182,14 @@ def test_final_address_pool(node):
     for parameters in {"ipv4Addr": "192.0.2.7/24"}, {"interface": {"addresses": []}}:
         with pytest.raises(mprpc.Error, match="replacing lan by other addresses is not allowed"):
             Use(node, "lan-1", parameters).prepare()
+
+
+@needs_root
+@pytest.mark.parametrize("also", [{}, {"parameters": {"interface": {"mtu": 1400}}}])
+def test_mtu(node, also):
+    start(node, LAN | {"mtu": 1400} | also)
+    with Use(node, "lan-0", None) as use:
+        assert link_in(use.pod)["mtu"] == 1400 and reaches(use.pod, ROUTER[0])
 
 
 # --- files
@@ -243,7 +251,16 @@ MISTAKES = [
     (NET + "      mode: l3\n", "6: spec.networks[0]: mode: l3 is a mode of ipvlan"),
     (NET + "      mode: bridged\n", "7: spec.networks[0].mode: "),
     (NET + "      memlockLimit: 64m\n", "7: spec.networks[0].memlockLimit: must be unlimited"),
-    (NET + "      mtu: 9000\n", "7: spec.networks[0].mtu: "),
+    (NET + "      mtu: 20\n", "7: spec.networks[0].mtu: "),
+    (
+        NET + "      mtu: 9000\n      parameters: {interface: {mtu: 1400}}\n",
+        "6: spec.networks[0]: mtu: is 9000, but parameters.interface.mtu is 1400",
+    ),
+    (
+        NET + "      type: nic\n      parent: a\n      mtu: 9000\n"
+        "      parameters: {driver: vfio-pci}\n",
+        "6: spec.networks[0]: mtu: a device on vfio-pci has no interface",
+    ),
     (
         NET + "      parameters: {vf: {trust: true}}\n",
         "6: spec.networks[0]: parameters.vf: is for VFs",
@@ -326,7 +343,7 @@ def test_check_holds_a_claim_against_its_network():
         )
         return done.stderr or done.stdout
 
-    assert re.search("request a: in the pod as net%d.*an address of pool lan", said({}), re.M)
+    assert re.search("request a: in the pod as net%d.*an address from lan", said({}), re.M)
     assert "the type macvlan" in said({"interface": {"type": "IPVLAN"}})
 
 
