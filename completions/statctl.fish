@@ -12,14 +12,14 @@ function __statctl_users --argument-names column
     __statctl_run --no-headers allocations | string replace -ra ' +' ' ' | cut -d ' ' -f $column
 end
 
-set -l commands status devices allocations traffic monitors pools topology explain diagnose watch settle statedb multus check convert schema version help
+set -l commands status devices allocations traffic monitors pools topology explain diagnose watch settle statedb multus check plan test summary report agent convert schema version help
 complete -c statctl -f
 complete -c statctl -n "not __fish_seen_subcommand_from $commands" -a "$commands"
 complete -c statctl -n '__fish_seen_subcommand_from devices allocations traffic monitors topology explain' -a '(__statctl_run -o name devices)'
-complete -c statctl -n '__fish_seen_subcommand_from pools' -a '(__statctl_run -o name pools)'
+complete -c statctl -n '__fish_seen_subcommand_from pools test' -a '(__statctl_run -o name pools)'
 complete -c statctl -n '__fish_seen_subcommand_from explain diagnose' -a '(__statctl_users 3; __statctl_users 4)'
 complete -c statctl -n '__fish_seen_subcommand_from watch statedb' -a 'devices allocations'
-complete -c statctl -n '__fish_seen_subcommand_from check convert' -F
+complete -c statctl -n '__fish_seen_subcommand_from check convert plan' -F
 complete -c statctl -n '__fish_seen_subcommand_from schema' -a config
 
 complete -c statctl -s o -l output -x -a 'table wide json yaml name svg' -d 'output format'
@@ -42,6 +42,10 @@ complete -c statctl -l manager -x -d 'only rows of this type of manager'
 complete -c statctl -l driver -x -d 'the driver whose parameters are meant'
 complete -c statctl -l expand -d 'print the long form of networks, and their classes'
 complete -c statctl -l from-stdin -d 'read the files from standard input'
+complete -c statctl -l cluster -d 'work on a cluster, through the kubectl plugin'
+complete -c statctl -l node -x -d 'the node to plan for, to test on, or to report on'
+complete -c statctl -l sample -x -d 'on how many nodes test tries each network'
+complete -c statctl -l sysfs-root -x -a '(__fish_complete_directories)' -d 'where plan finds the sysfs of the host'
 complete -c statctl -l strict -d 'make check fail for a warning, too'
 complete -c statctl -l policy -d 'print the limits as a ValidatingAdmissionPolicy'
 complete -c statctl -s w -l watch -d 'show the rows, then each change'

@@ -115,7 +115,7 @@ struct pool_status {
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing, is_network;
 	/* only if it stands for a network */
-	struct packed *network; /* network_settings() */
+	struct packed *settings; /* network_settings() */
 	char *why_unavailable;
 	struct rec_int free_devices; /* or shares of a shared one */
 	struct rec_int

@@ -119,6 +119,14 @@ static enum report judge_applied(const json_t *object, const char *before)
 	return REPORT_PENDING;
 }
 
+/* A manager that restarts, as during an update, offers no network for a moment. */
+static bool waits_for_daemon(const json_t *status)
+{
+	const json_t *applied = find_condition(status, "Applied"), *lacks = json_object_get(applied, CONDITION_LACKS);
+
+	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) || json_find_by(lacks, "code", LACK_NOT_CONNECTED) || json_find_by(lacks, "code", LACK_NO_INVENTORY);
+}
+
 static enum report judge_object(const json_t *object)
 {
 	const json_t *status = json_object_get(object, "status");
@@ -133,7 +141,9 @@ static enum report judge_object(const json_t *object)
 			       : REPORT_PENDING;
 	if (!has_status(accepted, "True"))
 		return has_status(accepted, "False") ? REPORT_REFUSED : REPORT_PENDING;
-	return find_lost_network(status) ? REPORT_LOST_NETWORK : judge_applied(object, before);
+	if (find_lost_network(status))
+		return waits_for_daemon(status) ? REPORT_PENDING : REPORT_LOST_NETWORK;
+	return judge_applied(object, before);
 }
 
 static char *cause_of(const json_t *object, enum report report)

@@ -168,8 +168,8 @@ static void add_trial(
 	const json_t *of_node = json_object_get(w->pools, node),
 		     *found = json_find_by(json_object_get(of_node, "pools"), "name", network);
 	json_auto_t *pool = found ? json_shared(found) : json_pack("{ss}", "name", network);
-	const char *source = *text_at(json_object_get(pool, "network"), "addressPool")
-				     ? text_at(json_object_get(pool, "network"), "addressPool")
+	const char *source = *text_at(json_object_get(pool, "settings"), "addressPool")
+				     ? text_at(json_object_get(pool, "settings"), "addressPool")
 				     : network;
 	const int64_t n_taken = json_integer_value(json_object_get(w->taken, source));
 	struct trial *trial = &w->trials[w->n++];

@@ -91,7 +91,7 @@ static json_t *test_pools(const struct statctl *s, const struct test_choice *cho
 	json_t *rows;
 
 	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
-		if (pool->network)
+		if (pool->settings)
 			(void)json_object_set_new(
 				networks, pool->name, rec_encode(&rec_pool_status, pool));
 	if (test_choice_check(choice, networks, err) < 0)

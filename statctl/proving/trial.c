@@ -13,7 +13,7 @@
 
 static char *why_skipped(const json_t *pool, int64_t n_free_addresses, const char *namespace)
 {
-	const json_t *settings = json_object_get(pool, "network"),
+	const json_t *settings = json_object_get(pool, "settings"),
 		     *parameters = json_object_get(settings, "parameters");
 	const json_t *interface = json_object_get(parameters, "interface");
 
@@ -45,7 +45,7 @@ void trial_init(struct trial *ret, const char *node, const json_t *pool,
 {
 	*ret = (struct trial){
 		.network = xstrdup(text_at(pool, "name")),
-		.settings = json_shared(json_object_get(pool, "network")),
+		.settings = json_shared(json_object_get(pool, "settings")),
 		.skipped = why_skipped(pool, n_free_addresses, namespace),
 		.pod.node = node,
 		.why_no_peer = "the test has no other pod of this network",

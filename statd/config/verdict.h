@@ -53,7 +53,7 @@ struct verdict {
 /* Frees the members that the verdict owns. */
 void verdict_fini(struct verdict *v);
 
-#define VERDICT_RESTARTING     "Restarting"
+#define VERDICT_RESTARTING     REASON_RESTARTING
 #define VERDICT_RESTART_NEEDED "RestartNeeded"
 #define VERDICT_DRAIN_NEEDED   "DrainNeeded"
 #define VERDICT_DEGRADED       REASON_DEGRADED

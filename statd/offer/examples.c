@@ -149,6 +149,13 @@ const char *examples_problem(const struct statd *s, const struct network *networ
 	return result && result->problem ? result->problem : example_pod_fault(&node, network);
 }
 
+bool example_has_failed(const struct statd *s, const struct network *network)
+{
+	const struct network_example *result = LIST_FIND(&s->examples.results, name, network->name);
+
+	return result && result->problem;
+}
+
 bool examples_have_fault(const struct statd *s)
 {
 	const struct example_node node = node_of(s);

@@ -17,5 +17,7 @@ void examples_close(struct statd *s);
 bool examples_are_due(const struct statd *s);
 /* Why no pod of the network can start although it has devices, or NULL. Borrowed until the next event. */
 const char *examples_problem(const struct statd *s, const struct network *network);
+/* Whether that is the failure of its example pod, and not a fault of its devices. */
+bool example_has_failed(const struct statd *s, const struct network *network);
 /* Whether all devices of one of the networks have a fault, which may pass within seconds, as after a port was brought up. */
 bool examples_have_fault(const struct statd *s);

@@ -3,6 +3,7 @@
 
 #include "common/base/siphash.h"
 #include "common/kube/documents/json_hash.h"
+#include "common/kube/objects/node_config.h"
 #include "statd/offer/examples.h"
 #include "statd/reconfigure/empty_pools.h"
 
@@ -41,7 +42,7 @@ void judge_examples(const struct statd *s, struct lacks *to)
 		const char *problem = examples_problem(s, network);
 
 		if (problem)
-			(void)lacks_add(to, "no-pod", network->name, NULL, "network %s: %s",
+			(void)lacks_add(to, example_has_failed(s, network) ? LACK_NO_POD : "device-faults", network->name, NULL, "network %s: %s",
 				network->name, problem);
 	}
 }

@@ -180,11 +180,11 @@ static void add_missing_manager(const struct statd *s, int m, struct lacks *miss
 	const char *advice = p->conn ? "" : peer_advice((enum peer_role)m);
 
 	if (strlist_has(table_pending(s->tables.devices), initializer))
-		(void)lacks_add(missing, "no-inventory", NULL, name,
+		(void)lacks_add(missing, LACK_NO_INVENTORY, NULL, name,
 			"%s has not published its devices: %s%s%s%s%s", name, p->state,
 			sep, detail, p->conn ? "" : "; ", advice);
 	else if (config_section(&s->config, manager_types[m]) && !p->conn)
-		(void)lacks_add(missing, "not-connected", NULL, name,
+		(void)lacks_add(missing, LACK_NOT_CONNECTED, NULL, name,
 			"%s is not connected%s%s; %s", name, sep, detail, advice);
 	if (config_section(&s->config, manager_types[m]) && !s->audited[m] && p->conn)
 		(void)lacks_add(missing, "not-audited", NULL, name,
@@ -202,7 +202,7 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 	if (!p->expected)
 		return;
 	if (!p->conn)
-		(void)lacks_add(missing, "not-connected", NULL, peer_role_name(role),
+		(void)lacks_add(missing, LACK_NOT_CONNECTED, NULL, peer_role_name(role),
 			"%s is not connected%s%s; %s", peer_role_name(role), sep, more, peer_advice(role));
 	else if (s->ready && !peer_is_registered(p))
 		(void)lacks_add(missing, "not-registered", NULL, peer_role_name(role),
@@ -244,13 +244,13 @@ void query_missing(const struct statd *s, struct lacks *missing)
 		add_missing_manager(s, m, missing);
 	for (int r = PEER_NETNSD; r < PEER_DRAPLUGIND; r++)
 		if (s->peers.peer[r].expected && !s->peers.peer[r].conn)
-			(void)lacks_add(missing, "not-connected", NULL, peer_role_name((enum peer_role)r),
+			(void)lacks_add(missing, LACK_NOT_CONNECTED, NULL, peer_role_name((enum peer_role)r),
 			"%s is not connected; %s", peer_role_name((enum peer_role)r),
 				peer_advice((enum peer_role)r));
 	add_missing_front(s, PEER_DRAPLUGIND, "kubelet", missing);
 	add_missing_front(s, PEER_NRIHOOKD, "container runtime", missing);
 	if (s->peers.peer[PEER_IPAM_DHCP].expected && !s->peers.peer[PEER_IPAM_DHCP].conn)
-		(void)lacks_add(missing, "not-connected", NULL, peer_role_name(PEER_IPAM_DHCP),
+		(void)lacks_add(missing, LACK_NOT_CONNECTED, NULL, peer_role_name(PEER_IPAM_DHCP),
 			"ipam-dhcp is not connected; %s", peer_advice(PEER_IPAM_DHCP));
 	if (s->ready)
 		add_missing_slices(s, missing);
@@ -527,7 +527,7 @@ static void add_network(const struct statd *s, struct pool_status *to)
 
 	if (!network)
 		return;
-	to->network = packed_take(network_settings(network));
+	to->settings = packed_take(network_settings(network));
 	to->why_unavailable = s->ready ? why_network_is_unavailable(s, network) : NULL;
 	to->free_devices = (struct rec_int){count_free_devices(&s->tables, to->name), true};
 	if (address_pool_has_ranges(addresses))
