@@ -114,7 +114,9 @@ def test_all_agree(cluster, apply_policy, procs, rundir, seed, count):
         if refusal:
             assert verdict["mistakes"][0]["message"].partition(": ")[2] in refusal, about
             seen[
-                re.search(r"limits\[\d+\]\.(\w+)|no entry|which limits addresses", refusal)[1]
+                re.search(
+                    r"limits\[\d+\]\.(\w+)|Add the namespace|which limits addresses", refusal
+                )[1]
             ] += 1
         else:
             alone = node.try_claim(namespace, "free", request, of_class)[1]
