@@ -177,8 +177,7 @@ static int spawn_planner(struct planners *p, const struct manager_type *manager,
 	path = program_path(program_of(each));
 	strlist_add(&argv, path);
 	strlist_add(&argv, "--log-level=error");
-	strlist_add(&argv,
-		"--statd-user=65534"); /* the host may lack statd's user; this process is root */
+	strlist_printf(&argv, "--statd-user=%u:%u", geteuid(), getegid()); /* it plays statd */
 	strlist_printf(&argv, "--runtime-dir=%s", directory);
 	if (manager && p->sysfs_root)
 		strlist_printf(&argv, "--sysfs-root=%s", p->sysfs_root);

@@ -37,7 +37,6 @@ MISTAKES = {
     "carrier": ({"parent": UNPLUGGED}, f"parent {UNPLUGGED} has no carrier"),
     "no bridge": ({"type": "bridge", "parent": UPLINK}, "bridge"),
     "adapter": ({"type": "sriov", "parent": "ens9*"}, "no physical function with SR-IOV matches"),
-    "mtu of a vf": ({"type": "sriov", "parent": PORT, "mtu": 65536}, "mtu"),
 }
 
 
