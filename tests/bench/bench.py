@@ -22,6 +22,7 @@ import answer_measures  # noqa: E402
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
 import filter_measures  # noqa: E402
+import command_measures  # noqa: E402
 import follow_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
@@ -43,6 +44,7 @@ ALL = {
     "counts": count_measures.counts,
     "release": release_measures.release,
     "running": pod_measures.running,
+    "commands": command_measures.commands,
     "filters": filter_measures.filters,
     "answers": answer_measures.answers,
     "names": names_measures.names,

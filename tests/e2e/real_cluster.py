@@ -131,14 +131,19 @@ class RealCluster(Cluster):
 
     # --- what a user does
 
-    def run(self, *command, check=True):
-        """The output of a program that an administrator runs in the directory of the source. Without check, None if it fails."""
+    def started(self, *command):
+        """The process of a program that an administrator runs in the directory of the source."""
         environment = {**os.environ, **GO_ENVIRONMENT, "PATH": f"{self.desk}:{os.environ['PATH']}", "HOME": str(self.desk),
                        "KUBECONFIG": str(self.directory / "admin.kubeconfig")}
-        done = subprocess.run([*ENDS_WITH_US, *map(str, command)], capture_output=True, text=True, check=False,
-                              env=environment, cwd=self.source)
-        assert done.returncode == 0 or not check, f"{' '.join(map(str, command))}: {done.stdout}{done.stderr}"
-        return done.stdout if done.returncode == 0 else None
+        return subprocess.Popen([*ENDS_WITH_US, *map(str, command)], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                                env=environment, cwd=self.source)
+
+    def run(self, *command, check=True):
+        """The output of such a program. Without check, None if it fails."""
+        process = self.started(*command)
+        output, errors = process.communicate()
+        assert process.returncode == 0 or not check, f"{' '.join(map(str, command))}: {output}{errors}"
+        return output if process.returncode == 0 else None
 
     def shell(self, script):
         return self.run("bash", "-c", script)

@@ -6,10 +6,12 @@ import re
 import demo
 import lan_pods
 import releases
+from local_cluster import REGISTRY
 from procs import BUILD, wait_for
 from real_cluster import NODE, make_image
 
 HELM = "helm", "--namespace=kube-system"
+IMAGE = f"{REGISTRY}/netclaim:next"  # the registry has this build under every unknown tag
 
 
 def runs(cluster, build):
@@ -26,6 +28,11 @@ def test_update_under_a_ping(cluster, tmp_path):
     cluster.kubectl("rollout", "status", "deployment/peer", "--timeout=5m")
     left, right = cluster.pods_of("peer")
     assert runs(cluster, last.build)
+    planned = cluster.shell(f"k8s/kubectl-netclaim plan k8s/lan/values.yaml --image={IMAGE}")
+    assert "lan: new; 2 of 2 nodes can offer it" in planned
+    refused = cluster.shell("! k8s/kubectl-netclaim plan k8s/lan/values.yaml 2>&1")
+    assert "is too old for plan" in refused
+    assert cluster.shell("k8s/kubectl-netclaim status").count("serving") == 2
     addresses = [cluster.address_of(name) for name in (left, right)]
     log = cluster.job / NODE / "ping"
     pinging = next(

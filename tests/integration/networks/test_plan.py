@@ -84,6 +84,7 @@ def test_example_sends_no_packet_and_leaves_no_namespace(node, world):
         link = json.loads(world.peer.ip(f"-j -s link show far-{JUMBO}"))[0]
         return link["stats64"]["rx"]["packets"]
 
+    node.host.run("sysctl", "-w", f"net.ipv6.conf.{JUMBO}.disable_ipv6=1")  # the node's own packets
     before, descriptors = received(), []
     node.start(LAN | {"parent": JUMBO, "gateway": ROUTER[0]}, {"name": "last", "mtu": 9000})
     node.wait_unavailable("last")
@@ -178,6 +179,7 @@ def test_what_a_change_does_to_running_pods(node, procs):
     assert "1 running pod would keep the old parent until restarted: netclaim-run/web" in said
 
 
+@pytest.mark.in_vm
 def test_pods_of_a_macvlan_keep_ipvlan_from_their_parent(node, procs):
     node.start(LAN)
     hold(node, procs, "lan")
@@ -244,6 +246,8 @@ def random_networks(chance):
             network |= fields
         for parameters in chance.sample(PARAMETERS, chance.randrange(3)):
             network["parameters"] = network.get("parameters", {}) | parameters
+        if network.get("type") == "sriov":
+            network.pop("vlan", None)  # the simulated adapter has no port settings for its VFs
         networks += [network] if is_valid([*networks, network]) else []
     return networks
 
