@@ -284,8 +284,8 @@ _not-connected_, and with the _entry_ of the configuration or the _subject_ that
 	  VFs could not be created, or an IPAM plugin is not installed.
 
 *NetworkUnavailable*
-	The node lacks something that only some networks need, such as their parent interface.
-	This reason appears only in a NodeConfig that the operator has created.
+	The node lacks something that only some networks need, such as their parent interface, or
+	no pod of a network could start, see *EXAMPLE PODS*. This reason appears only in a NodeConfig that the operator has created.
 
 *AddressesExhausted*
 	The operator divides the ranges of an address pool among the nodes, and has no addresses
@@ -319,11 +319,30 @@ The status can have these further conditions:
 
 *NetworksOffered*
 	Lists the node's networks. It is _False_ while one of these networks has no device on
-	the node.
+	the node, or only devices with faults, or while its example pod fails.
 
 _observedGeneration_ is the _metadata.generation_ that the conditions refer to. Cilium's own CRD
 for the NodeConfig has no status. With that CRD, only the log and *statctl status* report these
 conditions.
+
+# EXAMPLE PODS
+
+statd finds out whether a pod of each network could start, without giving it a device. It plans a
+claim without parameters, and has netnsd create an empty network namespace. The device manager
+checks the real parent, and creates a veth in that namespace in the place of the interface. The
+veth then gets the network's MTU, addresses, routes, rules, sysctls and packet filter, by the code
+that a real pod takes. No packet leaves the node.
+
+If a step fails, the network is unavailable on this node, and *statctl status* has a note with the
+cause. The node still offers the network's devices, because a claim may override the setting.
+
+statd tries a network again when its settings or its devices change. After a failure it also
+tries again after 5 seconds, and then at growing intervals of up to 10 minutes, because a kernel
+module may have been loaded meanwhile.
+
+The veth cannot show whether an adapter supports the settings of ethtool, of a VF's port or of a
+bond. Routes are not tried if the address comes from DHCP, from an IPAM plugin or from the claim.
+Pools in the long form have no example pod.
 
 # SOCKETS
 

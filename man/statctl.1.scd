@@ -11,10 +11,10 @@ statctl - show the devices, allocations and state of a netclaim node
 
 # DESCRIPTION
 
-*statctl* queries *netclaim-statd*(8) on this node and prints the answer. It changes nothing.
-*netclaim*(7) describes netclaim and its processes, and has a glossary.
+*statctl* queries *netclaim-statd*(8) on this node and prints the answer. It changes nothing,
+except that the command *test* takes a device of each network for some seconds. *netclaim*(7) describes netclaim and its processes, and has a glossary.
 
-The commands *multus*, *check*, *convert* and *schema* work without statd. All other commands
+The commands *multus*, *check*, *plan*, *convert* and *schema* work without statd. All other commands
 need access to statd's query socket. Root has this access, and so do the members of the group
 that statd's option *--query-group* names. statctl tries to connect only once, except with
 *--wait* or *--reconnect*. It never prints control characters from names to the terminal.
@@ -302,6 +302,76 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- A pool or network has _defaultRoute_, but no router for that route.
 	- A route to another subnet gets no gateway, and does not have _scope: 253_.
 
+*plan* _FILE_
+	Shows what the networks in _FILE_ would do, and changes nothing. _FILE_ has the values of the
+	chart, a ClusterConfig or a NodeConfig. The command first checks the file as *check* does. For
+	each network it then says whether it is new, changed, unchanged or removed, which nodes can
+	offer it, and why the others cannot. It lists the running pods that would get the change, keep
+	an old setting, or not start again. It does not plan pools in the long form.
+
+	Each node tries an example pod of each network, see *EXAMPLE PODS* in *netclaim-statd*(8). For
+	that, statctl starts its own netnsd and device managers, which do not change the node, and
+	which need root. If netclaim would first have to create VFs or bring an adapter up, the network
+	is _not checked_ on that node.
+
+	With *kubectl netclaim*, the command also checks the versions of Kubernetes, the runtime and
+	Linux, the nodes' architectures, and that NRI is enabled. It cannot see whether containerd 1.7
+	has CDI. It warns of a VLAN whose frames Cilium would drop.
+
+	A plan has a problem if a requirement is not met, if no node can offer a network, if a node
+	would lose a network, or if the change keeps a running pod from starting again. It is no
+	problem that only some nodes can offer a new network.
+
+	With *-o json* or *-o yaml*, the output has _result_, _networks_ and _requirements_. Each
+	network has _name_, _change_, _result_, _fields_, _keptFields_, _warnings_, _nodes_ (_selected_,
+	_offering_, _losing_, _notOffering_, _notChecked_) and _pods_ (_changing_, _keepingOldSettings_,
+	_notStartingAgain_). A result is _good_, _bad_ or _not-checked_.
+
+*test* [_NETWORK_]...
+	Sends packets through these networks, by default through all. With *kubectl netclaim*, it
+	starts an unprivileged pod of each network on up to four nodes. On a host without Kubernetes,
+	it uses *netclaim-run*(1), and needs root. It checks four things:
+
+	_address_
+		The pod starts, and gets an address.
+
+	_router_
+		The pod's router answers ARP, neighbor discovery or a ping. A network without a router
+		passes.
+
+	_otherNode_
+		The test's pod on another node answers. This check is not made on a host, with _nodeLocal_,
+		or with an ipvlan in the mode _l3_.
+
+	_mtu_
+		A ping of the full MTU reaches that pod, or else the router, without fragments. If it does
+		not, the command finds the largest packet that does.
+
+	The command takes no fixed address, and neither the last free address nor a node's last free
+	device. It reports such a network as not tested. That is also the result if the network's
+	filter allows no ping, or if its devices are for DPDK. It does not test pools in the long form.
+
+	With *-o json* or *-o yaml*, the output has _result_ and _tests_. Each test has _network_,
+	_node_ and the four checks, each with _result_, _summary_ and possibly _reason_.
+
+*summary*
+	Only with *kubectl netclaim*: shows the daemons, the rollouts, the networks and the pods with
+	problems of the whole cluster, in at most 24 lines. What has a problem comes first. With
+	*-o json* or *-o yaml*, the output has _version_, _daemons_, _rollouts_, _networks_ and _pods_.
+
+*report*
+	Writes a tar archive for a bug report to standard output. On a host it has statd's status,
+	pools, devices, allocations and recent errors. *kubectl netclaim report* [_FILE_] collects
+	the state and the logs from up to ten nodes, adds netclaim's objects, claims and Events, and
+	writes _netclaim-report.tar.gz_.
+
+	The archive has names, labels and addresses. It has no Secrets, no tokens and no
+	specifications of your pods. The settings of IPAM plugins, the parameters of other drivers and
+	the sysctl _stable\_secret_ are removed.
+
+*agent*
+	The part of *plan* and *test* that runs in their pods. It is not meant for users.
+
 *convert* [_FILE_]...
 	Converts the NetworkAttachmentDefinitions in these files into _networks_, see
 	*netclaim*(5). Use the output as values of the chart, or in the _spec_ of a
@@ -418,7 +488,7 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	networks are printed unchanged, in a ClusterConfig.
 
 *--from-stdin*
-	With *check* and *convert*: read the contents of the files from standard input. Each
+	With *check*, *plan* and *convert*: read the contents of the files from standard input. Each
 	file is preceded by a line with its size in bytes, which is at most 1 MiB. The operands
 	give only the files' names for the messages. *kubectl netclaim* uses this option.
 
@@ -443,6 +513,21 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *--or-unconfigured*
 	With *status --wait*: also stop waiting if the node has no configuration, and exit with
 	status 0. The DaemonSet's readiness probe uses this option.
+
+*--cluster*
+	Work on a cluster, with the permissions of the user of *kubectl netclaim*. Only that plugin
+	can use this option, because it answers statctl's requests on standard input.
+
+*--node*=_NODE_
+	With *kubectl netclaim*: *plan* and *report* look only at this node, and *test* includes it in
+	its sample.
+
+*--sample*=_NODES_
+	With *kubectl netclaim test*: the number of nodes on which each network is tested, at most 24.
+	The default is 4.
+
+*--sysfs-root*=_DIR_
+	With *plan*: where the host's sysfs is mounted, as for *netclaim-dmgr-sriov*(8).
 
 *--no-headers*
 	Print tables without headings, and nothing for an empty table.
@@ -715,6 +800,7 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
 	status for their result:
 
 	- *check*: an object has a mistake, or with *--strict* a warning.
+	- *plan*: the file has a mistake, or no node could make the plan.
 	- *multus*: a network gets no device or the wrong device, or the pod cannot start.
 	- *settle*: the daemons cannot stop yet.
 	- *convert*: a file cannot be read, a definition cannot be converted, a policy is
@@ -730,7 +816,8 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
 	definition was converted, but a network or a policy is incomplete.
 
 *4*
-	From *status*: the node is degraded. From *diagnose*: the command has found a fault.
+	From *status*: the node is degraded. From *diagnose*, *plan*, *test* and *summary*: the command
+	has found a problem. A check that could not be made is no problem.
 
 # ENVIRONMENT
 

@@ -97,7 +97,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: A device of pool {{ $labels.pool }} has a problem on {{ $labels.instance }}
+            summary: A device of network {{ $labels.pool }} has a problem on {{ $labels.instance }}
             description: A device has been lost or impaired, has had no DHCP lease, or its last step has failed, for half an hour. No other claim can get the device.
             runbook: Run "statctl allocations" on the node. It shows the claim and the reason; statd retries by itself.
 

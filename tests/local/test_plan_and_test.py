@@ -176,7 +176,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
             assert row["mtu"]["summary"] == ("9000" if row["network"] == "jumbo" else "1500")
 
 
-@pytest.mark.second_tier  # it replaces netclaim's pods twice; integration/networks has DHCP too
+@pytest.mark.second_tier("networks")
 def test_network_without_and_with_a_dhcp_server(cluster, upgrade):
     upgrade(LAN, {"name": "iot", "dhcp": True})
     cluster.shell(HELM_TEST)
