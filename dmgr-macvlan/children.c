@@ -148,8 +148,8 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 	if (!parent_of_group(m, s->group, parent))
 		return 0;
 	if (!*parent)
-		return err_set(
-			err, ERR_CONFLICT, "group %s has no parent on this node now", s->group);
+		return err_set(err, ERR_CONFLICT, "the parent of %s is not on this node now",
+			s->group);
 	child_move_to(m, d, parent);
 	if (c)
 		memcpy(c->parent, parent, sizeof(parent));

@@ -90,8 +90,13 @@ static bool is_offered_nowhere(const json_t *network)
 static bool has_failed_example(const struct applied *a, const char *network)
 {
 	JSON_FOR_EACH_MEMBER (name, object, a->nodes.objects)
-		JSON_FOR_EACH (lack, json_object_get(find_condition(json_object_get(object, "status"), "Applied"), CONDITION_LACKS))
-			if (str_equal(text_at(lack, "code"), LACK_NO_POD) && str_equal(text_at(lack, "entry"), network) && read_report(object, NULL) == REPORT_LACKS_NETWORK)
+		JSON_FOR_EACH (lack,
+			json_object_get(
+				find_condition(json_object_get(object, "status"), "Applied"),
+				CONDITION_LACKS))
+			if (str_equal(text_at(lack, "code"), LACK_NO_POD) &&
+				str_equal(text_at(lack, "entry"), network) &&
+				read_report(object, NULL) == REPORT_LACKS_NETWORK)
 				return true;
 	return false;
 }
@@ -108,7 +113,10 @@ static enum outcome outcome_of_rollout(const struct applied *a)
 		return OUTCOME_FAILED;
 	JSON_FOR_EACH (network, network_statuses(a))
 		if (is_offered_nowhere(network))
-			return str_equal(text_at(rollout, "status"), "True") && has_failed_example(a, text_at(network, "name")) ? OUTCOME_FAILED : OUTCOME_OPEN;
+			return str_equal(text_at(rollout, "status"), "True") &&
+					       has_failed_example(a, text_at(network, "name"))
+				       ? OUTCOME_FAILED
+				       : OUTCOME_OPEN;
 	if (str_equal(text_at(rollout, "status"), "True") && count_working(a) > 0)
 		return OUTCOME_APPLIED;
 	return OUTCOME_OPEN;

@@ -171,8 +171,8 @@ spec:
                             description: Why the node does not offer it; absent if it does.
                             type: string
                           offeredWith:
-                            description: A hash of the device settings with which the node last offered it. Beside
-                              a problem, it means that a change of these settings took the network away.
+                            description: A hash of the settings with which the node last offered it. Beside a problem,
+                              it means that a change of these settings took the network away.
                             type: string
                     type:
                       description: The kind of condition.

@@ -122,9 +122,12 @@ static enum report judge_applied(const json_t *object, const char *before)
 /* A manager that restarts, as during an update, offers no network for a moment. */
 static bool waits_for_daemon(const json_t *status)
 {
-	const json_t *applied = find_condition(status, "Applied"), *lacks = json_object_get(applied, CONDITION_LACKS);
+	const json_t *applied = find_condition(status, "Applied"),
+		     *lacks = json_object_get(applied, CONDITION_LACKS);
 
-	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) || json_find_by(lacks, "code", LACK_NOT_CONNECTED) || json_find_by(lacks, "code", LACK_NO_INVENTORY);
+	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) ||
+	       json_find_by(lacks, "code", LACK_NOT_CONNECTED) ||
+	       json_find_by(lacks, "code", LACK_NO_INVENTORY);
 }
 
 static enum report judge_object(const json_t *object)

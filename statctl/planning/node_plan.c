@@ -106,8 +106,8 @@ static json_t *list_present(const struct pools_result *pools)
 	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
 		(void)json_object_set_new(all, pool->name,
 			json_pack("{so* sb}", "settings",
-				pool->settings ? packed_open(pool->settings) : NULL, "isOffered",
-				pool->devices.n > 0 && !pool->why_unavailable));
+				pool->settings ? packed_open(pool->settings) : NULL,
+				"isOffered", pool->devices.n > 0 && !pool->why_unavailable));
 	return all;
 }
 

@@ -51,7 +51,9 @@ static void send_allocations(struct planner *each)
 			LIST_ADD(&list.allocations,
 				(struct device_alloc){.device = row->prepared,
 					.claim_uid = row->claim_uid,
-					.share_id = row->share_id && *row->share_id ? row->share_id : NULL,
+					.share_id = row->share_id && *row->share_id
+							    ? row->share_id
+							    : NULL,
 					.consumed_capacity = row->consumed_capacity,
 					.config = row->config,
 					.in_sandbox = {is_attached, is_attached},

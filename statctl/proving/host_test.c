@@ -36,8 +36,9 @@ static void run_agent(const struct statctl *s, struct trial *trial)
 	cleanup_free char *run = program_path("netclaim-run"), *self = program_path("statctl"),
 			  *answer = NULL, *said = NULL;
 	const struct rpc_peer *statd = s->conn ? rpc_conn_peer(s->conn) : NULL;
-	cleanup_free char *statd_user = statd ? xasprintf("--statd-user=%u:%u", statd->uid, statd->gid)
-			: xstrdup("--statd-user=netclaim");
+	cleanup_free char *statd_user =
+		statd ? xasprintf("--statd-user=%u:%u", statd->uid, statd->gid)
+		      : xstrdup("--statd-user=netclaim");
 	const char *argv[] = {run, "--quiet", "--name=netclaim-test", "--runtime-dir",
 		s->runtime_dir, statd_user, "--network", trial->network, "--", self, "agent",
 		NULL};

@@ -10,7 +10,8 @@
 #define MAX_LISTED 100
 #define SLOW_S     60 /* a pod that has been Pending for so long has a problem */
 
-JSON_MASK(owner_mask, {"namespace", NULL}, {"name", NULL}, {"creationTimestamp", NULL});
+JSON_MASK(owner_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
+	{"creationTimestamp", NULL});
 JSON_MASK(requests_mask, {"requests", NULL});
 JSON_MASK(claim_spec_mask, {"devices", &requests_mask});
 JSON_MASK(result_mask, {"driver", NULL}, {"adminAccess", NULL});
@@ -27,14 +28,16 @@ JSON_MASK(pod_spec_mask, {"containers", &container_mask}, {"initContainers", &co
 JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL});
 JSON_MASK(pending_mask, {"metadata", &owner_mask}, {"spec", &pod_spec_mask},
 	{"status", &pending_status_mask});
+JSON_MASK(warning_mask, {"involvedObject", &owner_mask}, {"reason", NULL}, {"message", NULL});
 
 const struct json_mask *const pod_problems_claim_mask = &claim_mask,
-			      *const pod_problems_pod_mask = &pending_mask;
+			      *const pod_problems_pod_mask = &pending_mask,
+			      *const pod_problems_event_mask = &warning_mask;
 
 void pod_problems_init(struct pod_problems *p, const char *driver_name)
 {
-	*p = (struct pod_problems){
-		driver_name, json_object(), json_object(), json_object(), json_array()};
+	*p = (struct pod_problems){driver_name, json_object(), json_object(), json_object(),
+		json_array(), json_object()};
 }
 
 /* The caller frees the result. */
@@ -109,6 +112,18 @@ void pod_problems_add_pending(void *ctx, const json_t *pod)
 	(void)json_array_append_new(p->pending, json_shared(pod));
 }
 
+void pod_problems_add_event(void *ctx, const json_t *event)
+{
+	static const char *const reasons[] = {
+		"PrepareFailed", "PrepareWaiting", "AttachFailed"};
+	struct pod_problems *p = ctx;
+
+	if (str_is_one_of(text_at(event, "reason"), reasons, ARRAY_SIZE(reasons)))
+		(void)json_object_set_new(p->events,
+			text_at(json_object_get(event, "involvedObject"), "uid"),
+			json_shared(event));
+}
+
 static bool names_network(const struct pod_problems *p, const json_t *containers)
 {
 	JSON_FOR_EACH (container, containers)
@@ -145,6 +160,10 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 	const json_t *spec = json_object_get(pod, "spec"),
 		     *status = json_object_get(pod, "status"),
 		     *scheduled = find_condition(status, "PodScheduled");
+	const json_t *event =
+		json_object_get(p->events, text_at(json_object_get(pod, "metadata"), "uid"));
+	const bool has_sandbox = str_equal(
+		text_at(find_condition(status, "PodReadyToStartContainers"), "status"), "True");
 	cleanup_free char *name = full_name(pod, object_name(pod));
 
 	if (!names_network(p, json_object_get(spec, "containers")) &&
@@ -154,10 +173,9 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 		return;
 	if (str_equal(text_at(scheduled, "status"), "False"))
 		add_problem(p, name, "not scheduled", text_at(scheduled, "message"));
-	else if (is_slow(pod) &&
-		 !str_equal(
-			 text_at(find_condition(status, "PodReadyToStartContainers"), "status"),
-			 "True"))
+	else if (event && !has_sandbox)
+		add_problem(p, name, text_at(event, "reason"), text_at(event, "message"));
+	else if (is_slow(pod) && !has_sandbox)
 		add_problem(p, name, "it has waited for its node for more than a minute", "");
 }
 
@@ -178,5 +196,6 @@ json_t *pod_problems_end(struct pod_problems *p)
 	json_decref(p->wanted);
 	json_decref(p->problems);
 	json_decref(p->pending);
+	json_decref(p->events);
 	return result;
 }

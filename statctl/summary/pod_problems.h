@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Counts the pods that have or want a device, from the cluster's ResourceClaims and Pending pods. */
+/* Counts the pods that have or want a device, from the cluster's ResourceClaims, Pending pods and netclaim's Events. */
 
 #include "common/kube/documents/json_mask.h"
 #include "statctl/output/results.h"
@@ -12,13 +12,16 @@ struct pod_problems {
 	json_t *wanted; /* "namespace/claim" -> true, if it asks for a network or has a device */
 	json_t *problems; /* "namespace/pod" -> its first problem */
 	json_t *pending;  /* the Pending pods, until all claims are known */
+	json_t *events;   /* UID of a pod -> the last Event that says why it does not start */
 };
 
-extern const struct json_mask *const pod_problems_claim_mask, *const pod_problems_pod_mask;
+extern const struct json_mask *const pod_problems_claim_mask,
+	*const pod_problems_pod_mask, *const pod_problems_event_mask;
 
 void pod_problems_init(struct pod_problems *p, const char *driver_name);
-/* For the items of the two lists, in any order. */
+/* For the items of the three lists, in any order. */
 void pod_problems_add_claim(void *p, const json_t *claim);
 void pod_problems_add_pending(void *p, const json_t *pod);
+void pod_problems_add_event(void *p, const json_t *event);
 /* Frees *p, and returns {"withDevices": N, "withProblems": N, "problems": [{"pod", "problem"}]} with the first few problems. */
 json_t *pod_problems_end(struct pod_problems *p);

@@ -151,7 +151,8 @@ const char *examples_problem(const struct statd *s, const struct network *networ
 
 bool example_has_failed(const struct statd *s, const struct network *network)
 {
-	const struct network_example *result = LIST_FIND(&s->examples.results, name, network->name);
+	const struct network_example *result =
+		LIST_FIND(&s->examples.results, name, network->name);
 
 	return result && result->problem;
 }

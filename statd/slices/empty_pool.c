@@ -15,7 +15,8 @@ static char *explain_nearest(
 
 	if (why)
 		return xasprintf("it refuses device %s because %s", row->name, why);
-	return xasprintf("device %s also matches %s, which comes first", row->name, pool_title(pool_resolve(&config->spec.pools, manager, row->device, NULL)).s);
+	return xasprintf("device %s also matches %s, which comes first", row->name,
+		pool_title(pool_resolve(&config->spec.pools, manager, row->device, NULL)).s);
 }
 
 /* The pool of a network names its devices, so those that it refuses are of other networks. */

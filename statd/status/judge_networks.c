@@ -42,8 +42,9 @@ void judge_examples(const struct statd *s, struct lacks *to)
 		const char *problem = examples_problem(s, network);
 
 		if (problem)
-			(void)lacks_add(to, example_has_failed(s, network) ? LACK_NO_POD : "device-faults", network->name, NULL, "network %s: %s",
-				network->name, problem);
+			(void)lacks_add(to,
+				example_has_failed(s, network) ? LACK_NO_POD : "device-faults",
+				network->name, NULL, "network %s: %s", network->name, problem);
 	}
 }
 

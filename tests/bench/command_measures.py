@@ -4,6 +4,7 @@ what kubectl alone needs there. For `status` the cluster also gets played nodes.
 
 import contextlib
 import json
+import signal
 import subprocess
 import sys
 import time
@@ -54,6 +55,8 @@ def add_played_nodes(cluster, count):
 
     model = cluster.items(CLAIMS.format("default"))[0]
     cluster.ok("POST", "/api/v1/namespaces", {"metadata": {"name": PLAYED}})
+    account = {"metadata": {"name": "default"}}
+    cluster.ok("POST", f"/api/v1/namespaces/{PLAYED}/serviceaccounts", account)
     played = BackgroundNodes(cluster)
     played.add(f"played-{number:04}" for number in range(count))
     played.start()
@@ -70,11 +73,11 @@ def add_played_nodes(cluster, count):
         claim["status"] = model["status"] | {"reservedFor": [user]}
         cluster.ok("PUT", f"{CLAIMS.format(PLAYED)}/{name}/status", claim)
 
-    def n_updated():
-        return cluster.get(f"{CONFIGS}/netclaim")["status"]["nodes"]["updated"]
+    def n_running():
+        return cluster.get(f"{CONFIGS}/netclaim")["status"]["nodes"]["running"]
 
     each(add, played.machines)
-    wait_for(lambda: n_updated() >= count, 200, lambda: f"the rollout, at {n_updated()} nodes")
+    wait_for(lambda: n_running() >= count, 200, lambda: f"the rollout, at {n_running()} nodes")
     return played
 
 
@@ -111,9 +114,12 @@ def main(n_nodes, n_runs):
             )
             for words, count, goal in ((["test"], 6, 20), (["plan", values], 2, None))
         ]
+        # It would find that the played nodes send no heartbeat.
+        cluster.processes["kube-controller-manager"].popen.send_signal(signal.SIGSTOP)
         with contextlib.closing(add_played_nodes(cluster, n_nodes)):
             wait_idle(*cluster.processes.values())
-            print(cluster.run("k8s/kubectl-netclaim", "status"), file=sys.stderr)
+            printed = cluster.run("k8s/kubectl-netclaim", "status")
+            assert f"{n_nodes + 2} with devices" in printed, printed
             rows.append(
                 compare(
                     f"status, {n_nodes} played nodes",

@@ -7,7 +7,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from controlplane import MERGE_PATCH
+from controlplane import MERGE_PATCH, Cluster
 from operator_netclaim import NODES
 from played_nodes import Machine
 
@@ -68,7 +68,7 @@ class BackgroundNodes:
         while not self._is_closed:
             # A watch without events times out.
             with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
-                for event in self.cluster.events(NODES, since):
+                for event in Cluster.events(self.cluster, NODES, since):
                     assert event["type"] != "ERROR", event
                     since = event["object"]["metadata"]["resourceVersion"]
                     self._on_config(event["object"])

@@ -58,16 +58,20 @@ def table(cluster, path):
     return {row["cells"][0]: dict(zip(names, row["cells"], strict=True)) for row in found["rows"]}
 
 
+def run_test_of_chart(played, rundir):
+    access = played.cluster.kubeconfig(rundir / "tester", token_file=played.operator.token)
+    access.chmod(0o644)
+    argv = [BUILD / "operatord", f"--kubeconfig={access}", f"--user={USER}", "--wait-applied=60"]
+    argv.append("--cluster-config=all")
+    return subprocess.run(argv, capture_output=True, text=True, timeout=50, check=False)
+
+
 def test_columns_agree_with_the_test_of_the_chart(played, cluster, rundir):
     played.join("a", ("eth0", "br1"))
     played.join("b")
     roll_out(played, LAN, {"name": "vms", "type": "bridge", "parent": "br1"})
     played.wait_status("Complete", "no parent", '"offering": 1', '"offering": 2')
-    access = cluster.kubeconfig(rundir / "kubeconfig", token_file=played.operator.token)
-    access.chmod(0o644)
-    argv = [BUILD / "operatord", f"--kubeconfig={access}", f"--user={USER}", "--wait-applied=30"]
-    tested = subprocess.check_output([*argv, "--cluster-config=all"], text=True)
-    assert "applied on 2 of 2 nodes" in tested
+    assert "applied on 2 of 2 nodes" in run_test_of_chart(played, rundir).stdout
     columns = {"Nodes": 2, "Applied": 2, "Lacking": 1, "Refused": 0, "Rolled-Out": "True"}
     assert columns.items() <= table(cluster, CONFIGS)["all"].items()
     lacking = table(cluster, NODES)["b"]
@@ -99,3 +103,24 @@ def test_refusal_of_a_pod_names_the_network(real_node, played, world):
     assert not refusals(real_node, played, "lan", ["first"])
     message = refusals(real_node, played, "lan", ["second"])
     assert "network lan has no free IPv4 address" in message and "pool" not in message
+
+
+@pytest.mark.needs_root
+def test_new_network_of_which_no_pod_starts_fails_the_test(real_node, played, world, rundir):
+    start(real_node, played, world, LAN)
+    played.configure(LAN, STORAGE | {"mtu": 9000})
+    played.wait_status("Complete", "no pod can start: mtu: 9000 is more than")
+    tested = run_test_of_chart(played, rundir)
+    assert tested.returncode == 1 and "mtu: 9000" in tested.stdout + tested.stderr
+
+
+def test_manager_that_restarts_is_no_lost_network(played):
+    machine = played.join("a")
+    roll_out(played, LAN)
+    machine.links, machine.lack, machine.lack_codes = (), "it is away", ("not-connected",)
+    played.configure(LAN | {"count": 9})
+    played.wait(lambda: machine.networks()["lan"].get("count") == 9)
+    played.join("b")  # the status that counts it is made after the report of a
+    assert "lost" not in str(played.wait_status("InProgress", '"selected": 2'))
+    machine.lack, machine.lack_codes = "", ()
+    played.wait_status("Stopped", "lost")

@@ -135,7 +135,7 @@ def reasons_by_network(printed, result):
 def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     drop_foreign_macs(cluster, "strict", switch("strict", "10.21.0.1"))
     switch("narrow", "10.22.0.1", mtu_of_nodes=9000)
-    ip(f"link set {switch('halved', '10.23.0.1')[1]} nomaster")
+    ip(f"link set {switch('halved', '10.23.0.1')[1]} nomaster arp off")
     switch("jumbo", "10.24.0.1", mtu=9000, mtu_of_nodes=9000)
     switch("member", "10.25.0.1")
     for node in NODES:
@@ -176,7 +176,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
             assert row["mtu"]["summary"] == ("9000" if row["network"] == "jumbo" else "1500")
 
 
-@pytest.mark.second_tier("networks")
+@pytest.mark.second_tier("plan and test")
 def test_network_without_and_with_a_dhcp_server(cluster, upgrade):
     upgrade(LAN, {"name": "iot", "dhcp": True})
     cluster.shell(HELM_TEST)
@@ -221,7 +221,7 @@ def test_status_and_report(cluster):
     asking = lan_pods.container(env=env, resources={"claims": [{"name": "link"}]})
     lan_pods.create_claim(cluster, "wide", {"interface": {"mtu": 9000}})
     lan_pods.create_pod(cluster, "wide", claim="wide", containers=[asking])
-    wait_for(lambda: "pod default/wide: " in plugin(cluster, "summary")[1], 30, "the pod's problem")
+    wait_for(lambda: "wide: PrepareFailed: " in plugin(cluster, "summary")[1], 30, "its problem")
     status, printed = plugin(cluster, "status")
     summary = printed.partition(" on node ")[0]
     assert status == 0 and "ready on 2 of 2 nodes" in summary and "1 with a problem" in summary

@@ -34,15 +34,15 @@
 /* The reason of the condition Applied if the node lacks only what some networks need. */
 #define REASON_LACKS_NETWORK "NetworkUnavailable"
 /* The reasons if statd is still starting, and if it lacks anything else. */
-#define REASON_RESTARTING "Restarting"
+#define REASON_RESTARTING    "Restarting"
 #define REASON_DEGRADED      "Degraded"
 /* A member of that condition: what its message says, as objects with "code", "entry" and "subject". */
 #define CONDITION_LACKS      "lacks"
 #define MAX_CONDITION_LACKS  32
 /* Codes in that list: a daemon is away, a manager has not reported its devices, and a network's example pod has failed. */
-#define LACK_NOT_CONNECTED "not-connected"
-#define LACK_NO_INVENTORY  "no-inventory"
-#define LACK_NO_POD        "no-pod"
+#define LACK_NOT_CONNECTED   "not-connected"
+#define LACK_NO_INVENTORY    "no-inventory"
+#define LACK_NO_POD          "no-pod"
 
 /* Set by the operator while pods of the node wait and no address is free: a JSON object that maps the names of
  * address pools to a text on who has their addresses. */

@@ -5,6 +5,7 @@ import json
 
 import pytest
 
+from dhcpd import Dhcpd
 from planning_node import BRIDGE, JUMBO, PlanningNode
 from world import LAN as LAN_BRIDGE
 from world import LAN_SUBNETS, PEER, ROUTER, UPLINK
@@ -65,6 +66,17 @@ def test_wrong_gateway(node):
     assert (
         status == 4 and "the router 192.0.2.99 does not answer" in rows["lan"]["router"]["reason"]
     )
+
+
+def test_dhcp(node, world, tmp_path):
+    node.start({"name": "lan", "dhcp": True})
+    server = Dhcpd(tmp_path, world.peer, LAN_BRIDGE)
+    server.start(f"--dhcp-option=option:router,{ROUTER[0]}", addresses="192.0.2.20,192.0.2.29")
+    try:
+        status, rows = run_test(node)
+    finally:
+        server.stop()
+    assert (status, summaries(rows["lan"])) == (0, ["ok", "1500"]), rows
 
 
 def test_switch_that_drops_large_frames(node, world):
