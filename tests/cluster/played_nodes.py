@@ -41,6 +41,7 @@ class Machine:
     is_reachable: bool = True
     lack: str = ""  # beside networks
     lack_codes: tuple = ()  # which release 0.5.0 does not report
+    once_offered: dict = dataclasses.field(default_factory=dict)  # what marks a network as lost
     spec: dict = dataclasses.field(default_factory=dict)  # that it runs
     pods: list = dataclasses.field(default_factory=list)  # their addresses
     waiting: list = dataclasses.field(default_factory=list)  # the networks of pods without one
@@ -62,9 +63,8 @@ class Machine:
                 self.waiting.append(name)
 
     def conditions(self, is_refused):
-        lacking = {
-            name: {"problem": "no parent"} for name in self.networks() if name not in self.offered()
-        }
+        problem = {"problem": "no parent"} | self.once_offered
+        lacking = {name: problem for name in self.networks() if name not in self.offered()}
         networks = [{"name": name} | lacking.get(name, {}) for name in self.networks()]
         unavailable = lacking and "NetworkUnavailable"
         wants = {"waiting": dict(collections.Counter(self.waiting))} if self.waiting else {}

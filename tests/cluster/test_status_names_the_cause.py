@@ -27,9 +27,8 @@ def test_released_node_is_not_blamed_on_the_selector(played, plugin):
     roll_out(played, LAN, IOT)
     played.start_pods("a", "iot")
     played.power_off("a")
-    played.wait_status('"held": ')
     plugin("release a")
-    played.wait(lambda: "release a" not in plugin("networks"))
+    played.wait_status("is out of service")
     shown = plugin("networks")
     assert "no node is selected" not in shown, shown
     assert "iot: its only node, a, is out of service" in shown
@@ -117,7 +116,8 @@ def test_new_network_of_which_no_pod_starts_fails_the_test(real_node, played, wo
 def test_manager_that_restarts_is_no_lost_network(played):
     machine = played.join("a")
     roll_out(played, LAN)
-    machine.links, machine.lack, machine.lack_codes = (), "it is away", ("not-connected",)
+    machine.links, machine.once_offered = (), {"offeredWith": "00000000"}
+    machine.lack, machine.lack_codes = "it is away", ("not-connected",)
     played.configure(LAN | {"count": 9})
     played.wait(lambda: machine.networks()["lan"].get("count") == 9)
     played.join("b")  # the status that counts it is made after the report of a
