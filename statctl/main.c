@@ -29,7 +29,8 @@ struct statctl_options {
 
 #define DEFAULTS                                                                               \
 	{                                                                                      \
-		.runtime_dir = "/run/netclaim", .settings = {.color = "auto"},                 \
+		.runtime_dir = "/run/netclaim", .sample = DEFAULT_SAMPLE,                      \
+		.settings = {.color = "auto"},                                                 \
 		.multus = {.kubelet_dir = "/var/lib/kubelet"}                                  \
 	}
 
@@ -62,7 +63,7 @@ static const struct cli_option options_table[] = {
 		"a node without a configuration ends the wait, too")},
 	{OPTION(0, "cluster", cluster, CLI_FLAG, NULL, "work on a cluster, through the kubectl plugin that has started statctl")},
 	{OPTION(0, "node", node, CLI_TEXT, "NODE", "with --cluster: the node to plan for, to test on, or to report on")},
-	{OPTION(0, "sample", sample, CLI_UINT, "NODES", "on how many nodes test tries each network, by default 4"), .max = MAX_OWN_PODS},
+	{OPTION(0, "sample", sample, CLI_UINT, "NODES", "on how many nodes test tries each network"), .min = 1, .max = MAX_OWN_PODS},
 	{OPTION(0, "sysfs-root", sysfs_root, CLI_PATH, "DIR", "where plan finds the host's sysfs")},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},
@@ -146,7 +147,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.cluster = o->cluster,
 		.node = o->node,
 		.sysfs_root = o->sysfs_root,
-		.sample = o->sample ? o->sample : DEFAULT_SAMPLE,
+		.sample = o->sample,
 		.multus = &o->multus,
 		.isolates_namespaces = o->isolates_namespaces,
 	};
@@ -184,7 +185,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"from-stdin", o->from_stdin, OPTION_CHECK | OPTION_CONVERT | OPTION_PLAN},
 		{"cluster", o->cluster, OPTION_CLUSTER},
 		{"node", o->node != NULL, OPTION_CLUSTER},
-		{"sample", o->sample > 0, OPTION_TEST},
+		{"sample", o->sample != DEFAULT_SAMPLE, OPTION_TEST},
 		{"sysfs-root", o->sysfs_root != NULL, OPTION_PLAN},
 		{"watch", o->watch, OPTION_WATCH},
 		{"reconnect", o->reconnect, OPTION_RECONNECT},

@@ -5,6 +5,7 @@ know, and `kubectl netclaim test` the others. The test's process is the switch a
 import contextlib
 import json
 import os
+import shlex
 import signal
 import subprocess
 import tarfile
@@ -13,6 +14,7 @@ import pytest
 import yaml
 
 import lan_pods
+import shells
 from local_cluster import NODES, ROUTER, ip
 from procs import ROOT, Process, wait_for
 from real_cluster import ENDS_WITH_US
@@ -34,9 +36,15 @@ def named(networks):
     return [{"name": name} | fields for name, fields in networks.items()]
 
 
-def plugin(cluster, words):
-    """The exit status and the standard output."""
-    printed, _, status = cluster.shell(f"k8s/kubectl-netclaim {words}; echo -n @$?").rpartition("@")
+def plugin(cluster, words, system="debian"):
+    """The exit status and the standard output, with the shell and the tools of this system."""
+    tools = cluster.desk / system
+    if not tools.exists():
+        tools.mkdir()
+        (tools / "kubectl").symlink_to(cluster.desk / "kubectl")
+    argv, environment = shells.plugin_on(system, tools)
+    command = shlex.join(["env", *(f"{k}={v}" for k, v in environment.items()), *map(str, argv)])
+    printed, _, status = cluster.shell(f"{command} {words}; echo -n @$?").rpartition("@")
     assert own_objects(cluster) == ""
     return int(status), printed
 
@@ -96,7 +104,7 @@ def test_plan_names_what_a_node_can_know(cluster, switch):
     }
     networks = named({name: fields for name, (fields, _) in mistakes.items()} | {"good": {}})
     before = cluster.kubectl("get", "ndcc,ndnc", "-o=jsonpath={..generation}")
-    status, printed = plugin(cluster, f"plan {write_values(cluster, networks)}")
+    status, printed = plugin(cluster, f"plan {write_values(cluster, networks)}", "macos")
     paragraphs = printed.replace("\n  ", " ").splitlines()
     said = dict(line.split(": ", 1) for line in paragraphs if ": " in line)
     assert status == 4, printed
@@ -160,7 +168,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
         assert status == 0, printed
         upgrade(*networks)
         cluster.shell(HELM_TEST)
-        status, printed = plugin(cluster, "test -o json")
+        status, printed = plugin(cluster, "test -o json", "busybox")
     finally:
         for node in NODES:
             cluster.on_node("ip link delete lab", node)
@@ -222,12 +230,12 @@ def test_status_and_report(cluster):
     lan_pods.create_claim(cluster, "wide", {"interface": {"mtu": 9000}})
     lan_pods.create_pod(cluster, "wide", claim="wide", containers=[asking])
     wait_for(lambda: "wide: PrepareFailed: " in plugin(cluster, "summary")[1], 30, "its problem")
-    status, printed = plugin(cluster, "status")
+    status, printed = plugin(cluster, "status", "macos")
     summary = printed.partition(" on node ")[0]
     assert status == 0 and "ready on 2 of 2 nodes" in summary and "1 with a problem" in summary
     assert printed.count("serving: pods with claims can start") == len(NODES)
     path = cluster.desk / "report.tar.gz"
-    assert plugin(cluster, f"report {path}")[0] == 0
+    assert plugin(cluster, f"report {path}", "macos")[0] == 0
     with tarfile.open(path) as archive:
         files = {each.name: archive.extractfile(each).read().decode() for each in archive}
     assert "9000" in files[f"netclaim-report/nodes/{NODES[0]}/statd.log"]

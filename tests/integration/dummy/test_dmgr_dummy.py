@@ -108,7 +108,7 @@ def test_it_greets_restores_and_publishes(statd, start):
     process = start()
     version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
     assert statd.next_hello() == {"type": "dummy", "version": version, "probes": True,
-                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit"]}
+                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit", "try"]}
     gone = alloc("dummy7")  # no longer in the inventory, and yet somebody has it
     wrong = alloc("dummy1", device=device("dummy1", state=state("dummy2")))
     assert statd.inventories.empty()

@@ -165,7 +165,7 @@ def test_inventory(statd, start, host, tree):
     process = start()
     version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
     assert statd.next_hello() == {"type": "sr-iov", "version": version, "probes": True,
-                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit"]}
+                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit", "try"]}
     assert statd.inventories.empty()
     statd.restore()
     found = statd.next_inventory()

@@ -16,6 +16,8 @@ import json, os, re, sys
 words, nodes = sys.argv[1:], json.loads(os.environ["NODES"])
 with open(sys.argv[0] + ".log", "a") as log:
     print(json.dumps(words), file=log)
+if "--raw" in words or "label" in words:  # no pod can make the summary of status
+    sys.exit()
 if "exec" in words:
     with open(sys.argv[0] + ".input", "w") as received:
         received.write(sys.stdin.read())

@@ -1138,7 +1138,7 @@ def test_statd_that_breaks(fake, statctl):
     (("-o", "xml", "status"), 'option --output: "xml" is not table, wide, json, yaml, name or svg'),
     (("-o", "name", "status"), "status cannot print the format name"),
     (("-o", "yaml", "-w", "devices"), "devices --watch cannot print the format yaml"),
-    (("--wait=1", "devices"), "devices has no option --wait; it is for status and settle"),
+    (("--wait=1", "devices"), "devices has no option --wait; it is for status, settle and agent"),
     (("multus",), "multus needs the name of a pod, or its file with --pod"),
     (("--nad=a", "multus", "app"), "--nad, --claim and --slice are for a pod in a file, which --pod names"),
     (("--nad=a", "check"), "check has no option --nad; it is for multus"),
@@ -1233,13 +1233,13 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 35 and len(commands) == 18
+    assert len(options) == 39 and len(commands) == 23
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:
         takes_table = f"{command} [TABLE]" in text
         found = complete(command, "")
-        if command in ("check", "convert"):  # and the files of this directory
+        if command in ("check", "convert", "plan"):  # and the files of this directory
             assert found > options
         else:
             assert found == options | (tables if takes_table else {"config"} if command == "schema" else set())
