@@ -25,10 +25,7 @@ static void put_file(const char *name, const char *data, size_t len)
 		len, 0, (unsigned long long)(wall_ms() / 1000));
 	memset(header + 148, ' ', 8);
 	header[156] = '0';
-	memcpy(header + 257,
-		"ustar\0"
-		"00",
-		8);
+	(void)snprintf(header + 257, 9, "ustar%c00", 0);
 	for (size_t i = 0; i < sizeof(header); i++)
 		sum += (unsigned char)header[i];
 	(void)snprintf(header + 148, 7, "%06o", sum & 0777777);

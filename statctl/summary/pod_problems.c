@@ -25,7 +25,7 @@ JSON_MASK(claim_mask, {"metadata", &owner_mask}, {"spec", &claim_spec_mask},
 JSON_MASK(container_mask, {"resources", NULL});
 JSON_MASK(pod_spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask},
 	{"resourceClaims", NULL});
-JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL});
+JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL}, {"extendedResourceClaimStatus", NULL});
 JSON_MASK(pending_mask, {"metadata", &owner_mask}, {"spec", &pod_spec_mask},
 	{"status", &pending_status_mask});
 JSON_MASK(warning_mask, {"involvedObject", &owner_mask}, {"reason", NULL}, {"message", NULL});
@@ -91,7 +91,8 @@ void pod_problems_add_claim(void *ctx, const json_t *claim)
 		has_device |= str_equal(text_at(result, "driver"), p->driver_name) &&
 			      !json_is_true(json_object_get(result, "adminAccess"));
 	if (is_ours || has_device)
-		(void)json_object_set_new(p->wanted, name, json_true());
+		(void)json_object_set_new(p->wanted, name,
+			json_string(text_at(json_object_get(claim, "metadata"), "uid")));
 	if (!has_device || json_array_size(json_object_get(status, "reservedFor")) == 0)
 		return;
 	(void)json_object_set_new(p->served, pod, json_true());
@@ -115,7 +116,7 @@ void pod_problems_add_pending(void *ctx, const json_t *pod)
 void pod_problems_add_event(void *ctx, const json_t *event)
 {
 	static const char *const reasons[] = {
-		"PrepareFailed", "PrepareWaiting", "AttachFailed"};
+		"PrepareFailed", "PrepareWaiting", "AttachFailed", "AttachWaiting"};
 	struct pod_problems *p = ctx;
 
 	if (str_is_one_of(text_at(event, "reason"), reasons, ARRAY_SIZE(reasons)))
@@ -145,6 +146,27 @@ static bool names_claim(const struct pod_problems *p, const json_t *pod, const j
 	return false;
 }
 
+/* An Event of an attach is about the pod, and one of a prepare about its claim. Returns NULL if there is none. */
+static const json_t *find_event(const struct pod_problems *p, const json_t *pod)
+{
+	const json_t *status = json_object_get(pod, "status");
+	const json_t *const lists[] = {json_at(pod, "spec", "resourceClaims"),
+		json_object_get(status, "resourceClaimStatuses")};
+	const json_t *event =
+		json_object_get(p->events, text_at(json_object_get(pod, "metadata"), "uid"));
+	cleanup_free char *extended = full_name(pod,
+		text_at(json_object_get(status, "extendedResourceClaimStatus"), "resourceClaimName"));
+
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
+		JSON_FOR_EACH (claim, lists[i]) {
+			cleanup_free char *name = full_name(pod, text_at(claim, "resourceClaimName"));
+
+			if (!event)
+				event = json_object_get(p->events, text_at(p->wanted, name));
+		}
+	return event ? event : json_object_get(p->events, text_at(p->wanted, extended));
+}
+
 static bool is_slow(const json_t *pod)
 {
 	struct tm created = {0};
@@ -160,8 +182,7 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 	const json_t *spec = json_object_get(pod, "spec"),
 		     *status = json_object_get(pod, "status"),
 		     *scheduled = find_condition(status, "PodScheduled");
-	const json_t *event =
-		json_object_get(p->events, text_at(json_object_get(pod, "metadata"), "uid"));
+	const json_t *event = find_event(p, pod);
 	const bool has_sandbox = str_equal(
 		text_at(find_condition(status, "PodReadyToStartContainers"), "status"), "True");
 	cleanup_free char *name = full_name(pod, object_name(pod));

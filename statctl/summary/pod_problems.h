@@ -9,7 +9,7 @@
 struct pod_problems {
 	const char *driver_name;
 	json_t *served; /* "namespace/pod" -> true, if a claim of it has a device */
-	json_t *wanted; /* "namespace/claim" -> true, if it asks for a network or has a device */
+	json_t *wanted; /* "namespace/claim" -> its UID, if it asks for a network or has a device */
 	json_t *problems; /* "namespace/pod" -> its first problem */
 	json_t *pending;  /* the Pending pods, until all claims are known */
 	json_t *events;   /* UID of a pod -> the last Event that says why it does not start */

@@ -252,8 +252,8 @@ JSON_MASK(readiness_mask, {"metadata", &generation_mask}, {"spec", &node_name_ma
 json_t *summary_make(const char *driver_name)
 {
 	json_auto_t *unready = json_array();
-	cleanup_free char *warnings = xasprintf(
-		"/api/v1/events?fieldSelector=type=Warning,reportingComponent=%s", driver_name);
+	cleanup_free char *events = xasprintf(
+		"/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
 	struct pod_problems pods;
 	struct relay_list lists[N_SUMMARY_LISTS] = {
 		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},
@@ -288,7 +288,7 @@ json_t *summary_make(const char *driver_name)
 	lists[OF_NODE_CONFIGS].path = json_array_size(lists[OF_CLUSTER_CONFIGS].items) == 0
 					      ? PATH_NODE_CONFIGS
 					      : NULL;
-	lists[OF_EVENTS].path = json_array_size(pods.pending) > 0 ? warnings : NULL;
+	lists[OF_EVENTS].path = json_array_size(pods.pending) > 0 ? events : NULL;
 	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
 	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
 		judge_daemons(&lists[OF_DAEMON_SETS], unready), "rollouts", "networks", "pods",

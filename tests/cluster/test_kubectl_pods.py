@@ -129,7 +129,7 @@ def test_explain_names_what_the_scheduler_does_not(cluster, node, plugin):
         node.pod_with_claim(name, "good")
     node.make_pod("greedy", "two")
     node.make_pod("lost", "absent")
-    assert f"have a free interface of this network: {node.node}. The sch" in problem("greedy")
+    assert f"have a free interface of this network: {node.node}. Let the" in problem("greedy")
     assert "no node offers this network" in problem("lost")
     if cluster.minor >= 36:  # older servers drop taints
         devices = node.manager.devices

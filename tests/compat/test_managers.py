@@ -180,6 +180,14 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
         assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
 
 
+def without_origins(records):
+    """Later releases add where each address came from, which 0.5.0 ignores."""
+    for record in records.values():
+        for device in record["devices"]:
+            device["Config"]["learnt"].pop("addresses", None)
+    return records
+
+
 @from_release("0.5.0")
 def test_record_of_version_4(procs, rundir, world, old, new):
     node = LanNode(procs, rundir, world)
@@ -191,7 +199,7 @@ def test_record_of_version_4(procs, rundir, world, old, new):
         for release in new, old:
             update(node, release)
             use.attach()
-            assert node.records() == records
+            assert without_origins(node.records()) == records
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
 
 

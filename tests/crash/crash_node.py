@@ -6,6 +6,7 @@ import contextlib
 import ctypes
 import json
 import os
+import re
 import socket
 import subprocess
 import threading
@@ -282,7 +283,7 @@ class Node(nc.Netclaim):
         held = []
         with contextlib.suppress(FileNotFoundError):  # it has just been killed
             held = procs_module.paths_held_by(self.daemons[name].pid)
-        kinds = collections.Counter(path.split(":[")[0] for path in held)
+        kinds = collections.Counter(re.sub(r"^/proc/\d+/", "/proc/PID/", path.split(":[")[0]) for path in held)
         if name == "draplugind":  # grpcio keeps a connection that it was making when its channel was closed
             kinds["socket"] -= own_connections_to(self.daemons[name].pid)
         return dict(sorted(kinds.items()))

@@ -212,7 +212,7 @@ def test_ctrl_c_leaves_nothing(cluster):
 
 
 def test_change_that_breaks_a_network(cluster, upgrade):
-    """No new pod of lan could start. The rollout stops at the first node, and all commands agree."""
+    """No new pod of lan could start. The rollout stops at the first node; all commands agree."""
     upgrade(LAN | {"parameters": {"interface": {"mtu": 9000}}})
     cause = "9000 is more than the 1500 of parent eth0"
     assert cause in cluster.shell(f"! {HELM_TEST} 2>&1")

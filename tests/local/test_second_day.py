@@ -81,7 +81,8 @@ def test_node_without_the_parent_does_not_stop_later_changes(cluster, upgrade):
 def test_diagnose_from_the_desk(cluster):
     name, _ = cluster.pods_of("peer")
     assert plugin(cluster, f"diagnose {name} to 192.168.1.1:80").endswith("No fault was found.\n")
-    assert "by eth0, and not by this" in plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
+    shown = plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
+    assert "leave by eth0 via " in shown and "and not by this interface" in shown
 
 
 def test_diagnose_checks_the_filter_of_the_other_pod(cluster, upgrade):
