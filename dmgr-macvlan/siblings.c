@@ -106,6 +106,22 @@ int siblings_check_prepared(
 	return 0;
 }
 
+int siblings_check_change(const struct macvlan *m, const struct child_state *s, struct err *err)
+{
+	struct child_state any = *s;
+
+	any.mac = NULL;
+	LIST_FOR_EACH (const struct child, other, &m->children)
+		if (str_equal(other->group, s->group) &&
+			(other->type != s->type.v || other->mode != s->mode.v) &&
+			is_same_parent(m, other->parent, s->parent) &&
+			check_sibling(&any, other, err) < 0)
+			return err_wrap(err,
+				"parent %s, until all of the network's present pods have left the node",
+				s->parent);
+	return 0;
+}
+
 int siblings_check_entry(const struct macvlan *m, const struct child_state *s,
 	const struct child_state *other, struct err *err)
 {

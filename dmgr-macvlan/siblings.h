@@ -15,6 +15,9 @@ int siblings_check(const struct macvlan *m, const struct child_state *s, const c
 /* The same for the devices of an entry, which are s, and the prepared children of other entries. */
 int siblings_check_prepared(
 	const struct macvlan *m, const struct child_state *s, struct err *err);
+/* The same for an entry whose type or mode is to change, and its own prepared children. */
+int siblings_check_change(
+	const struct macvlan *m, const struct child_state *s, struct err *err);
 /* The same for the devices of two entries. */
 int siblings_check_entry(const struct macvlan *m, const struct child_state *s,
 	const struct child_state *other, struct err *err);

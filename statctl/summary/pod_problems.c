@@ -25,7 +25,8 @@ JSON_MASK(claim_mask, {"metadata", &owner_mask}, {"spec", &claim_spec_mask},
 JSON_MASK(container_mask, {"resources", NULL});
 JSON_MASK(pod_spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask},
 	{"resourceClaims", NULL});
-JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL}, {"extendedResourceClaimStatus", NULL});
+JSON_MASK(pending_status_mask, {"conditions", NULL}, {"resourceClaimStatuses", NULL},
+	{"extendedResourceClaimStatus", NULL});
 JSON_MASK(pending_mask, {"metadata", &owner_mask}, {"spec", &pod_spec_mask},
 	{"status", &pending_status_mask});
 JSON_MASK(warning_mask, {"involvedObject", &owner_mask}, {"reason", NULL}, {"message", NULL});
@@ -154,12 +155,14 @@ static const json_t *find_event(const struct pod_problems *p, const json_t *pod)
 		json_object_get(status, "resourceClaimStatuses")};
 	const json_t *event =
 		json_object_get(p->events, text_at(json_object_get(pod, "metadata"), "uid"));
-	cleanup_free char *extended = full_name(pod,
-		text_at(json_object_get(status, "extendedResourceClaimStatus"), "resourceClaimName"));
+	cleanup_free char *extended =
+		full_name(pod, text_at(json_object_get(status, "extendedResourceClaimStatus"),
+				       "resourceClaimName"));
 
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
 		JSON_FOR_EACH (claim, lists[i]) {
-			cleanup_free char *name = full_name(pod, text_at(claim, "resourceClaimName"));
+			cleanup_free char *name =
+				full_name(pod, text_at(claim, "resourceClaimName"));
 
 			if (!event)
 				event = json_object_get(p->events, text_at(p->wanted, name));

@@ -252,8 +252,8 @@ JSON_MASK(readiness_mask, {"metadata", &generation_mask}, {"spec", &node_name_ma
 json_t *summary_make(const char *driver_name)
 {
 	json_auto_t *unready = json_array();
-	cleanup_free char *events = xasprintf(
-		"/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
+	cleanup_free char *events =
+		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
 	struct pod_problems pods;
 	struct relay_list lists[N_SUMMARY_LISTS] = {
 		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},

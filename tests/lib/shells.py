@@ -9,7 +9,21 @@ import pytest
 from procs import ROOT
 
 # All that the plugin may call besides kubectl. Each is in POSIX, or like mktemp on all systems.
-TOOLS = ["awk", "cat", "date", "grep", "gzip", "mkfifo", "mktemp", "rm", "sed", "sleep", "sort", "tr", "wc"]
+TOOLS = [
+    "awk",
+    "cat",
+    "date",
+    "grep",
+    "gzip",
+    "mkfifo",
+    "mktemp",
+    "rm",
+    "sed",
+    "sleep",
+    "sort",
+    "tr",
+    "wc",
+]
 # Neither Debian nor conda-forge has bash 3.2. Without it, a newer bash behaves like 3.2 in all
 # but its parser, for which test_plugin_on_macos.py has a test.
 BASH_3 = os.environ.get("NETCLAIM_BASH3")

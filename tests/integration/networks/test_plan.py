@@ -179,12 +179,11 @@ def test_what_a_change_does_to_running_pods(node, procs):
     assert "1 running pod would keep the old parent until restarted: netclaim-run/web" in said
 
 
-@pytest.mark.in_vm
 def test_pods_of_a_macvlan_keep_ipvlan_from_their_parent(node, procs):
     node.start(LAN)
     hold(node, procs, "lan")
     network = node.planned(LAN | {"type": "ipvlan"})["lan"]
-    assert network["result"] == "bad" and "macvlan" in reasons(network), network
+    assert network["result"] == "bad" and "beside those of macvlan" in reasons(network), network
 
 
 def test_file_with_a_mistake(node):
