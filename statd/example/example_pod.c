@@ -195,6 +195,8 @@ static void try_filter(struct example_pod *p, const char *if_name)
 	struct packet_filter filters[2];
 	struct netns_filter request = {.name = if_name, .filters.v = filters};
 
+	if (!p->row.config)
+		return;
 	if (packet_filter_field(&p->packets))
 		filters[request.filters.n++] = p->packets;
 	if (packet_filter_field(&p->row.config->packets))

@@ -194,7 +194,7 @@ static void place_allocated(
 		ret->level = LOG_ERROR;
 	} else if (!pool || !pool->filter) {
 		cleanup_free char *text = xasprintf("device has an allocation from a %s that is not configured",
-			pool_title_by_name(pools, names.v[0]).noun);
+			pool_title_by_name(pools, first->logical_pool).noun);
 
 		ret->note = note_pools(text, &names);
 	} else {
