@@ -10,17 +10,10 @@
 
 #include "dmgr-rxqueue/reservations.h"
 
-static const struct learnt *learnt_of(const struct manager_device *d)
-{
-	static const struct learnt nothing;
-
-	return d->alloc->config->learnt ? d->alloc->config->learnt : &nothing;
-}
-
 static struct flow flow_to(const struct manager_device *d, const char *ip)
 {
 	const struct pod_endpoint *e = config_queue(d->alloc->config)->endpoint;
-	const struct learnt *learnt = learnt_of(d);
+	const struct learnt *learnt = learnt_of(d->alloc->config);
 	struct flow flow = {.address = ip_prefix_from(ip)};
 	if (!e)
 		return flow;
@@ -36,8 +29,9 @@ struct flows steering_flows(const struct manager_device *d)
 	struct flows flows = {0};
 
 	if (config_steers(d->alloc->config))
-		for (; flows.n < learnt_of(d)->pod_ips.n; flows.n++)
-			flows.v[flows.n] = flow_to(d, learnt_of(d)->pod_ips.v[flows.n]);
+		for (; flows.n < learnt_of(d->alloc->config)->pod_ips.n; flows.n++)
+			flows.v[flows.n] =
+				flow_to(d, learnt_of(d->alloc->config)->pod_ips.v[flows.n]);
 	return flows;
 }
 
@@ -121,7 +115,7 @@ int steering_add(const struct manager_device *d, const char *if_name, struct flo
 		while (rules.n > n_before)
 			(void)rules_delete(&rules, &rules.v[--rules.n], &ignored);
 		return err_wrap(err, "steering traffic to %s to RX queue %s/%u",
-			learnt_of(d)->pod_ips.v[i], if_name, queue);
+			learnt_of(d->alloc->config)->pod_ips.v[i], if_name, queue);
 	}
 	return 0;
 }

@@ -72,6 +72,8 @@ names:
 multusAnnotation:
   enabled: false
   besideMultus: false # true while Multus is still installed: it then serves the pods that name a network that netclaim does not have
+  schedulers: [] # with besideMultus: Multus keeps the pods of all other schedulers, as in [default-scheduler]; empty: netclaim takes all
+  refuseDefaultNetwork: false # without besideMultus: true refuses a pod with v1.multus-cni.io/default-network, false warns of it
   networkStatus: true # with enabled: they get the annotation k8s.v1.cni.cncf.io/network-status; see docs/network-status.md
 
 # For the Prometheus Operator and Grafana; see docs/installation.md. The labels are for the selectors of your Prometheus, such as

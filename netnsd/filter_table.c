@@ -366,7 +366,7 @@ int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *
 	const struct netns_filter *r = request;
 	struct nft nft;
 
-	if (bridged_table_set(r->name, r->unbridged, err) < 0 ||
+	if (bridged_table_set(r->name, r->unbridged, r->guest_mac, err) < 0 ||
 		nft_begin(&nft, NFPROTO_INET, r->name, err) < 0)
 		return -1;
 	if (r->filters.n > 0)

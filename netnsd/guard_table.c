@@ -417,6 +417,20 @@ static void add_sources(struct guard *g, struct own *own, const struct strlist *
 	end_chain(g, chain);
 }
 
+static void add_only_mac(struct guard *g, const char *mac, const struct strlist *links)
+{
+	uint8_t bytes[LINK_MAC_SIZE / 3] = {0};
+	const char *chain = "sources";
+
+	(void)nl_parse_mac(mac, bytes);
+	nft_add_counter(&g->nft, DROP_SPOOFING);
+	nft_add_hook(&g->nft, chain, NF_NETDEV_EGRESS, 0, links);
+	rule(g, chain);
+	match_bytes(g, FRAME_SOURCE, bytes, ETH_ALEN);
+	accept_frame(g);
+	end_chain(g, chain);
+}
+
 /* --- bandwidth ---------------------------------------------------------------------------- */
 
 #define LEAST_CLASS      32u
@@ -475,13 +489,16 @@ static int add_chains(struct guard *g, const struct netns_guard *r, struct err *
 
 	if (nl_init(&nl, -1, err) < 0 || nl_link_get(&nl, r->if_name, &link, err) < 0 ||
 		nl_link_find_all(&nl, is_link_or_member, &link, &links, err) < 0 ||
-		(r->anti_spoofing.v && read_own(&nl, r, &link, &links, &own, err) < 0))
+		(r->anti_spoofing.v && !r->only_mac &&
+			read_own(&nl, r, &link, &links, &own, err) < 0))
 		return -1;
 	LIST_FOR_EACH (const struct link_info, each, &links)
 		strlist_add(&names, each->name);
 	g->is_bond = strcmp(link.kind, LINK_KIND_BOND) == 0;
 	nft_add_table(&g->nft);
-	if (r->anti_spoofing.v)
+	if (r->anti_spoofing.v && r->only_mac)
+		add_only_mac(g, r->only_mac, &names);
+	else if (r->anti_spoofing.v)
 		add_sources(g, &own, &names);
 	if (r->bits_per_s.set)
 		add_bandwidth(&g->nft, &link, (uint64_t)r->bits_per_s.v, &names);
@@ -493,7 +510,7 @@ int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *e
 	const struct netns_guard *r = request;
 	struct guard g = {0};
 
-	if (bridged_table_set(r->if_name, r->unbridged, err) < 0 ||
+	if (bridged_table_set(r->if_name, r->unbridged, r->guest_mac, err) < 0 ||
 		nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)
 		return -1;
 	if ((r->anti_spoofing.v || r->bits_per_s.set) && add_chains(&g, r, err) < 0)

@@ -20,6 +20,7 @@
 #include "common/netdev/netlink/netns.h"
 #include "common/record/check.h"
 #include "netnsd/address_probe.h"
+#include "netnsd/link_count.h"
 #include "netnsd/inside.h"
 #include "netnsd/nft.h"
 #include "netnsd/pod_inspect.h"
@@ -194,6 +195,17 @@ static void on_probe(void *ctx, struct rpc_call *call, const void *request, int 
 		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], address_probe, request);
 }
 
+static void on_count(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds)
+{
+	struct netnsd *n = ctx;
+	struct err err = ERR_INIT;
+
+	if (check_call(n, call, fds[0], &err) < 0)
+		rpc_reply_err(call, &err);
+	else
+		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], link_count, NULL);
+}
+
 static const struct rpc_service services[] = {
 	{API_NETNS_SOCKET, on_socket},
 	{API_NETNS_CREATE, on_create},
@@ -206,6 +218,7 @@ static const struct rpc_service services[] = {
 	{API_NETNS_VERIFY, on_table},
 	{API_NETNS_INSPECT, on_inspect},
 	{API_NETNS_PROBE, on_probe},
+	{API_NETNS_COUNT, on_count},
 };
 
 static const struct rpc_service dhcp_services[] = {

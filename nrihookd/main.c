@@ -24,6 +24,8 @@ static const struct cli_option cli_options[] = {
 	{CLI_OPTION(struct nrihookd_options, sandboxed_handlers, "sandboxed-handlers",
 		CLI_TEXT, "PATTERNS",
 		"runtime handlers whose sandboxes have a network stack of their own")},
+	{CLI_OPTION(struct nrihookd_options, is_without_multus, "without-multus", CLI_FLAG, NULL,
+		"refuse a pod that lacks an interface of its annotation k8s.v1.cni.cncf.io/networks")},
 };
 
 static const struct cli cli = {

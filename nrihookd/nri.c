@@ -18,6 +18,7 @@
 #include <string.h>
 #include <utlist.h>
 
+#include "common/record/multus_keys.h"
 #include "nrihookd/adjust.h"
 #include "nrihookd/claims.h"
 #include "nrihookd/limits.h"
@@ -31,7 +32,7 @@
 #define REGISTER_TIMEOUT_NS (30 * INT64_C(1000000000))
 #define DEFAULT_TIMEOUT_MS  2000 /* of a request without one */
 
-#define MAX_ANNOTATION_BYTES 8192 /* longer ones are not ours, and are skipped */
+#define MAX_ANNOTATION_BYTES (257 * 1024) /* more than the API server allows; longer ones are skipped */
 
 #define EVENT_BIT(event) (1 << ((event)-1))
 #define EVENTS                                                                                 \
@@ -325,9 +326,50 @@ static int serve_configure(struct nri *n, const struct call *call, struct err *e
 
 /* --- pods --------------------------------------------------------------------------------- */
 
+/* What is kept of the annotations of a pod that is being decoded. */
+struct annotations {
+	char *networks, *taken_networks;
+	struct limit_check limits;
+};
+
+static void annotations_fini(struct annotations *a)
+{
+	free(a->networks);
+	free(a->taken_networks);
+	limit_check_fini(&a->limits);
+}
+#define cleanup_annotations __attribute__((cleanup(annotations_fini)))
+
+static bool see_annotation(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
+{
+	nri_pb_key_value_t annotation = NRI_PB_KEY_VALUE_INIT_ZERO;
+	struct annotations *a = *arg;
+
+	if (stream->bytes_left > MAX_ANNOTATION_BYTES)
+		return pb_read(stream, NULL, stream->bytes_left);
+	if (!pb_decode(stream, NRI_PB_KEY_VALUE_FIELDS, &annotation))
+		return false;
+	if (str_equal(annotation.key, MULTUS_NETWORKS))
+		str_replace(&a->networks, annotation.value);
+	if (str_equal(annotation.key, MULTUS_TAKEN))
+		str_replace(&a->taken_networks, annotation.value);
+	limit_check_annotation(&a->limits, text_or_empty(annotation.key), text_or_empty(annotation.value));
+	pb_release(NRI_PB_KEY_VALUE_FIELDS, &annotation);
+	return true;
+}
+
+static pb_callback_t annotations_into(struct annotations *a)
+{
+	return (pb_callback_t){.funcs.decode = see_annotation, .arg = a};
+}
+
+/* from was decoded with annotations_into(). */
 static struct nri_pod pod_of(const nri_pb_pod_sandbox_t *from)
 {
+	const struct annotations *annotations = from->annotations.arg;
 	struct nri_pod pod = {
+		.networks = annotations->networks,
+		.taken_networks = annotations->taken_networks,
 		.id = text_or_empty(from->id),
 		.uid = text_or_empty(from->uid),
 		.name = text_or_empty(from->name),
@@ -349,7 +391,8 @@ static struct nri_pod pod_of(const nri_pb_pod_sandbox_t *from)
 
 static bool sync_one(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
 {
-	nri_pb_pod_sandbox_t sandbox = NRI_PB_POD_SANDBOX_INIT_ZERO;
+	cleanup_annotations struct annotations annotations = {0};
+	nri_pb_pod_sandbox_t sandbox = {.annotations = annotations_into(&annotations)};
 	const struct nri *n = *arg;
 	struct nri_pod pod;
 
@@ -398,7 +441,8 @@ static void report_event(struct nri *n, enum nri_event event, const nri_pb_pod_s
 
 static int serve_state_change(struct nri *n, const struct call *call, struct err *err)
 {
-	nri_pb_state_change_event_t request = NRI_PB_STATE_CHANGE_EVENT_INIT_ZERO;
+	cleanup_annotations struct annotations annotations = {0};
+	nri_pb_state_change_event_t request = {.pod.annotations = annotations_into(&annotations)};
 	const struct strlist no_claims = {0};
 
 	if (decode(call, NRI_PB_STATE_CHANGE_EVENT_FIELDS, &request, err) < 0)
@@ -413,7 +457,8 @@ static int serve_state_change(struct nri *n, const struct call *call, struct err
 
 static int serve_pod(struct nri *n, const struct call *call, struct err *err)
 {
-	nri_pb_pod_sandbox_request_t request = NRI_PB_POD_SANDBOX_REQUEST_INIT_ZERO;
+	cleanup_annotations struct annotations annotations = {0};
+	nri_pb_pod_sandbox_request_t request = {.pod.annotations = annotations_into(&annotations)};
 	const struct strlist no_claims = {0};
 
 	if (decode(call, NRI_PB_POD_SANDBOX_REQUEST_FIELDS, &request, err) < 0)
@@ -428,22 +473,8 @@ struct container {
 	const struct nri *nri;
 	struct strlist claims;
 	struct adjust adjust;
-	struct limit_check limits;
+	struct annotations annotations;
 };
-
-static bool see_annotation(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
-{
-	nri_pb_key_value_t annotation = NRI_PB_KEY_VALUE_INIT_ZERO;
-	struct container *c = *arg;
-
-	if (stream->bytes_left > MAX_ANNOTATION_BYTES)
-		return pb_read(stream, NULL, stream->bytes_left);
-	if (!pb_decode(stream, NRI_PB_KEY_VALUE_FIELDS, &annotation))
-		return false;
-	limit_check_annotation(&c->limits, text_or_empty(annotation.key), text_or_empty(annotation.value));
-	pb_release(NRI_PB_KEY_VALUE_FIELDS, &annotation);
-	return true;
-}
 
 static bool see_variable(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
 {
@@ -503,7 +534,7 @@ static bool add_mount(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 		return false;
 	claim = c->nri->ops->claim_of(c->nri->ctx, text_or_empty(mount.source));
 	see_memlock(c, &mount);
-	limit_check_mount(&c->limits, text_or_empty(mount.source));
+	limit_check_mount(&c->annotations.limits, text_or_empty(mount.source));
 	pb_release(NRI_PB_MOUNT_FIELDS, &mount);
 	if (!claim || strlist_has(&c->claims, claim))
 		return true;
@@ -517,20 +548,20 @@ static int serve_container(struct nri *n, const struct call *call, struct err *e
 {
 	struct container container = {.nri = n};
 	nri_pb_create_container_request_t request = {
-		.pod.annotations = {.funcs.decode = see_annotation, .arg = &container},
+		.pod.annotations = annotations_into(&container.annotations),
 		.container.env = {.funcs.decode = see_variable, .arg = &container},
 		.container.mounts = {.funcs.decode = add_mount, .arg = &container},
 		.container.rlimits = {.funcs.decode = see_limit, .arg = &container}};
 	int r = decode(call, NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request, err);
 
 	if (r == 0)
-		r = limit_check_result(&container.limits, text_or_empty(request.container.name), err);
+		r = limit_check_result(&container.annotations.limits, text_or_empty(request.container.name), err);
 	if (r == 0) {
 		keep_result(n, call->stream, &container.adjust);
 		report_event(n, call->event, &request.pod, container.claims, call);
 	}
 	pb_release(NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request);
-	limit_check_fini(&container.limits);
+	annotations_fini(&container.annotations);
 	strlist_fini(&container.claims);
 	adjust_fini(&container.adjust);
 	return r;

@@ -37,6 +37,7 @@ struct nri_pod {
 	const char *handler;    /* of its runtime class; "": the default */
 	uint32_t pid;           /* 0: dead, or a runtime without a process for the sandbox */
 	struct strlist ips;     /* that the pod's network has given it; borrowed */
+	const char *networks, *taken_networks; /* its annotations MULTUS_NETWORKS and MULTUS_TAKEN, or NULL */
 	/* NRI_CREATE: what claim_of() returned for the container's mounts, each once. A container
 	 * with more than CLAIMS_MAX is refused. */
 	struct strlist claims;

@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "common/record/multus_keys.h"
 #include "nrihookd/claims.h"
 #include "nrihookd/connector.h"
 
@@ -121,6 +122,21 @@ static void note_network(const struct nrihookd *d, struct pod *pod, const struct
 	pod->has_own_stack = matches_any(d->options->sandboxed_handlers, reported->handler);
 }
 
+/* One byte more than the limit is kept, so that statd refuses a text that is too long. */
+static void note_annotation(const struct nrihookd *d, struct pod *pod, const struct nri_pod *reported)
+{
+	const char *text = reported->taken_networks;
+
+	if (!text && d->options->is_without_multus)
+		text = reported->networks;
+	free(take_ptr(pod->networks));
+	if (!text || !text[strspn(text, " \t\r\n")] || pod->host_network || pod->devices == DEVICES_IN_PLACE)
+		return;
+	pod->networks = xmemdup0(text, MIN(strlen(text), (size_t)ANNOTATION_MAX_BYTES + 1));
+	if (!utf8_valid(pod->networks, strlen(pod->networks)))
+		str_sanitize(pod->networks);
+}
+
 static void on_list_pod(void *ctx, const struct nri_pod *listed)
 {
 	struct nrihookd *d = ctx;
@@ -132,8 +148,10 @@ static void on_list_pod(void *ctx, const struct nri_pod *listed)
 		return;
 	pod = pods_put(pods, listed, &err);
 	if (pod) {
-		if (!pod->ops)
+		if (!pod->ops) {
 			note_network(d, pod, listed);
+			note_annotation(d, pod, listed);
+		}
 		pods_listed(pods, pod, is_live(d, listed));
 	} else if (d->n_left_out++ == 0) {
 		LOG(WARN, FIELDS(F("pod", listed->uid), F("err", err.message)),
@@ -191,6 +209,7 @@ static struct pod_op *add_operation(
 	}
 	if (kind == POD_OP_RUN || kind == POD_OP_CREATE) {
 		note_network(d, pod, reported);
+		note_annotation(d, pod, reported);
 		pod->known = pod->live = true;
 	}
 	return op;

@@ -23,6 +23,7 @@ struct nrihookd_options {
 	const char *netns_dir; /* NULL: the runtime's paths are ours */
 	const char *on_attach_failure;
 	const char *sandboxed_handlers;
+	bool is_without_multus;
 };
 
 struct nrihookd {

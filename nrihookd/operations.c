@@ -20,7 +20,7 @@
  *
  * A pod whose names are none of Kubernetes' has no claim and is answered at once. So is one that the
  * node's own record (record.h) does not name, at every event, unless statd was asked to attach to it
- * before. For all others statd is asked; while it cannot be, what it has not answered yet counts as
+ * before, or must compare it with its annotation of Multus. For all others statd is asked; while it cannot be, what it has not answered yet counts as
  * a no. Nothing is attached to a sandbox of the host's network. It never waits, for our own pod may be
  * one, unless the record names its pod or a container was given a claim: then it is refused if a
  * device was to be moved into it.
@@ -194,7 +194,7 @@ static bool is_without_claim(const struct operations *o, struct pod *pod)
 {
 	enum record_answer answer;
 
-	if (pod->involved)
+	if (pod->involved || pod->networks)
 		return false;
 	answer = record_find(o->record, pod->uid);
 	pod->involved = answer == RECORD_HAS;
@@ -265,6 +265,7 @@ static bool is_decision(const struct err *err)
 static void in_place(const struct pod_op *op)
 {
 	op->pod->devices = DEVICES_IN_PLACE;
+	free(take_ptr(op->pod->networks));
 	claims_add(&op->pod->claims, &op->claims);
 }
 
@@ -298,6 +299,8 @@ static void call_attach(struct operations *o, struct pod_op *op, int netns_fd, r
 		.claims = op->claims,
 		.netns_path = strlen(path) <= NETNS_PATH_MAX && utf8_valid(path, strlen(path)) ? path : NULL,
 		.sealed = {is_sealed, is_sealed},
+		.networks = is_attach(op->kind) ? op->pod->networks : NULL,
+		.is_older = {.v = true, .set = op->pod->networks && !op->pod->started},
 	};
 
 	if (op->kind == POD_OP_LATE)

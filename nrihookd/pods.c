@@ -62,6 +62,7 @@ static void pod_free(struct pods *pods, struct pod *pod)
 	free(pod->namespace);
 	free(pod->netns_path);
 	free(pod->ips);
+	free(pod->networks);
 	strlist_fini(&pod->claims);
 	free(pod);
 }

@@ -65,6 +65,7 @@ struct pod {
 	char *uid, *name, *namespace;
 	char *netns_path;  /* NULL: not known */
 	char *ips;         /* its addresses, each with a space behind it; NULL: not known */
+	char *networks;    /* its annotation of Multus, until statd has found all these interfaces; or NULL */
 	bool known;        /* started or listed, and not removed */
 	bool live;         /* and not stopped */
 	bool host_network; /* it has no network namespace of its own, as far as is known */

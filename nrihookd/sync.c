@@ -144,6 +144,10 @@ static void on_synced(void *ctx, const struct err *err, const void *result, int 
 			pod->devices = DEVICES_IN_PLACE;
 	for (size_t i = 0; i < missing->sandbox_ids.n; i++)
 		attach_late(s, missing->sandbox_ids.v[i], begun);
+	/* only an attach compares a sandbox with its annotation */
+	HASH_FOR_EACH (struct pod, pod, s->operations->pods.by_id)
+		if (pod->asked && pod->networks && pod->devices == DEVICES_IN_PLACE)
+			attach_late(s, pod->sandbox_id, begun);
 }
 
 void sync_init(struct sync *s, struct operations *operations)

@@ -41,6 +41,8 @@ static const struct cli_option options_table[] = {
 	{CLI_OPTION(struct operator_options, metrics_address, "metrics-address", CLI_TEXT,
 		"ADDRESS",
 		"serve metrics and /healthz at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH")},
+	{CLI_OPTION(struct operator_options, watches_multus_pods, "multus-pods", CLI_FLAG, NULL,
+		"give no node an address that the annotation network-status of a pod of Multus lists")},
 	{CLI_OPTION(struct operator_options, names, "names", CLI_FLAG, NULL,
 		"write the EndpointSlices of annotated Services, instead of the configurations of nodes")},
 	{CLI_OPTION(struct operator_options, names_driver, "names-driver", CLI_TEXT, "NAME",

@@ -14,6 +14,7 @@
 
 #include "common/base/log.h"
 #include "operatord/division/division.h"
+#include "operatord/leader/controller.h"
 #include "operatord/writes/ledger_calls.h"
 
 #define LEASE_NAME   "netclaim-operator"
@@ -327,6 +328,11 @@ void operatord_start(struct operatord *o)
 	watch(o, SOURCE_OBJECTS);
 	watch(o, SOURCE_LEDGER);
 	watch(o, SOURCE_SERVICES);
+	o->watched[SOURCE_PODS].path = kube_path("v1", NULL, "pods", NULL, NULL);
+	o->watched[SOURCE_PODS].query = CONTROLLER_LIVE_PODS;
+	o->world.multus_pods.is_watched = o->options->watches_multus_pods;
+	if (o->options->watches_multus_pods)
+		watch(o, SOURCE_PODS);
 	probe(o);
 	(void)uv_timer_start(&o->refresh, on_refresh, REFRESH_MS, REFRESH_MS);
 	metrics_endpoint_start(o->metrics, o->loop, decide_and_scrape, o);

@@ -12,6 +12,7 @@
 
 struct operator_options {
 	struct daemon_options base;
+	bool watches_multus_pods;
 	const char *kubeconfig, *kube_context, *service_account_dir;
 	const char *user;
 	const char *lease_namespace;

@@ -15,6 +15,7 @@
 #include "statd/status/diagnosis.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/goals/requests.h"
+#include "statd/goals/unserved.h"
 #include "statd/goals/run.h"
 #include "statd/goals/sandboxes.h"
 #include "statd/upkeep/settle.h"
@@ -330,7 +331,7 @@ static void serve_pod_attach(void *ctx, struct rpc_call *call, const void *reque
 	if (!working(ctx, call, API_POD_ATTACH))
 		return;
 	pod_is_present(ctx, pod->pod_uid);
-	attach_start(ctx, call, pod, &fds[0]);
+	unserved_check(ctx, call, pod, &fds[0]);
 }
 
 static void serve_pod_detach(

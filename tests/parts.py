@@ -13,6 +13,8 @@ from lib import tiers
 from suites import ARM64, ASAN, BUILD, FUZZ, OLDEST
 
 REST = [f"--tier={tiers.REST}"]
+WITH_POLICIES = next(version for version in suites.servers.versions() if ".36." in version)
+OF_ANNOTATION = "test_multus_annotation or test_annotation_in_any_order"
 CONNECTIONS = "test_connections.py"
 PROGRAMS = "integration/programs"
 NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
@@ -83,6 +85,11 @@ PARTS = {
     "connections": Part(
         "the table of connections: both modes of kube-proxy, rp_filter, other networks, IPv6",
         [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
+        CLUSTER,
+    ),
+    "annotation-oldest": Part(
+        "Multus's annotation with the first Kubernetes that has mutating policies",
+        [[suite("annotation-oldest", suites.cluster, version=WITH_POLICIES, select=["-k", OF_ANNOTATION])]],
         CLUSTER,
     ),
     "cluster-oldest": Part(

@@ -174,6 +174,9 @@ int parameters_check(const struct device_config *c, struct err *err)
 		return err_field(err,
 			"parameters.interface.sourceRouting%s: the interface has no address: set addresses, addressPool or addressing",
 			config_interface(c)->source_routing.v ? "" : "Only");
+	if (config_interface(c)->stays_down.v && (config_has_addresses(c) || c->routes.n || c->rules.n || c->neighbors.n || config_interface(c)->vrf))
+		return err_field(err,
+			"parameters.interface.staysDown: an interface that is down cannot have addresses, routes, rules, neighbors or a VRF: remove them");
 	if (config_queue(c)->endpoint && config_queue(c)->all_traffic.v)
 		return err_field(err, "parameters.rxQueue.allTraffic: includes podEndpoint: set one of them");
 	if (check_type(c, err) < 0 || check_port(c, err) < 0 || check_mtu(c, err) < 0 || check_addr_gen_mode(c, err) < 0)

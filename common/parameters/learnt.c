@@ -88,9 +88,22 @@ PARTS_OF(learnt_fields){
 				     "the origins of all addresses that are not static")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, address_space, "addressSpace", REC_OPTIONAL,
 				     0, NULL, "of the address pool")),
+	PARAMETER_PART(
+		NULL, REC_BOOL(struct learnt, guards_only_mac, "guardsOnlyMAC", REC_OPTIONAL,
+			      "the pool has macSpoofCheck, and no antiSpoofing")),
+	PARAMETER_PART(NULL,
+		REC_INT(struct learnt, rank, "rank", REC_OPTIONAL, 1, UINT16_MAX,
+			"among the entries of the pod's annotation; the highest has the default route")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");
+
+const struct learnt *learnt_of(const struct device_config *config)
+{
+	static const struct learnt nothing;
+
+	return config && config->learnt ? config->learnt : &nothing;
+}
 
 bool config_refuses_routes(const struct device_config *config)
 {

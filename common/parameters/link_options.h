@@ -78,6 +78,7 @@ struct interface_options {
 	struct rec_bool source_routing, source_routing_only;
 	struct vrf_option *vrf;
 	struct rec_bool disable_ebpf;
+	struct rec_bool stays_down;
 	/* become sysctls */
 	struct rec_bool forwarding;
 	struct rec_int arp_ignore, arp_announce;
@@ -201,6 +202,9 @@ struct learnt {
 	char *address_space;    /* of its address pool; NULL: the default one */
 	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
 	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
+	/* Of its entry in the pod's annotation, if that has several. The link with the highest rank has the default route,
+	 * as with Multus: that of an entry with default-route, or else the last one. */
+	struct rec_int rank;
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	struct rec_ip *lease; /* the address from a DHCP server */
@@ -215,6 +219,7 @@ struct learnt {
 	struct rec_int memlock;
 	struct rec_bool vfio_cdev, no_iommu;
 	struct rec_bool pool_filters; /* it has ingress, egress or antiSpoofing */
+	struct rec_bool guards_only_mac; /* it has macSpoofCheck, and no antiSpoofing */
 	struct rec_bool no_autoconf;  /* its limits let the link take no address from a router */
 	struct strlist of_pool; /* paths of the parameters that are the pool's, and change with it */
 	struct strlist pinned;  /* paths for which the claim or its class overrides the pool */
@@ -298,6 +303,7 @@ bool config_refuses_routes(const struct device_config *config);
 
 /* config->learnt, which is created if there is none. */
 struct learnt *config_learnt(struct device_config *config);
+const struct learnt *learnt_of(const struct device_config *config); /* never NULL; config may be */
 /* ORIGIN_STATIC removes the entry of the address. */
 void config_set_origin(struct device_config *config, const struct rec_ip *address, enum address_origin origin);
 

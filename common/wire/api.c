@@ -105,6 +105,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"compares sysctls and nftables of the received network namespace, and evaluates its rules for a connection"},
 	[API_NETNS_PROBE] = {"netns.probe", "statd", "netnsd", &rec_netns_probe, &rec_device_ask_result, 1500, 1, 0, true,
 		"has a link in the received network namespace ask whether other hosts have its addresses"},
+	[API_NETNS_COUNT] = {"netns.count", "statd", "netnsd", &rec_empty, &rec_netns_count, 1500, 1, 0, true,
+		"returns how many interfaces of other programs the received network namespace has"},
 	[API_ADDRESS_TAKE] = {"address.take", "statd", "ipam-cni", &rec_address_take, &rec_address_result,
 		25000, 0, 0, true, "gets IP addresses for a device from the plugin of an address pool"},
 	[API_ADDRESS_PLUGINS] = {"address.plugins", "statd", "ipam-cni", &rec_address_plugins,

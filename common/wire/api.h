@@ -57,6 +57,7 @@ enum api_method {
 	API_NETNS_VERIFY,
 	API_NETNS_INSPECT,
 	API_NETNS_PROBE,
+	API_NETNS_COUNT,
 	/* statd -> ipam-cni */
 	API_ADDRESS_TAKE,
 	API_ADDRESS_PLUGINS,

@@ -159,8 +159,8 @@ RECORD(rec_row_filter, struct row_filter, "filter in force", NULL,
 	"the tables of an allocation in its sandbox",
 	REC_INT(struct row_filter, rules, "Rules", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"hash of the pool's ingress and egress, or 1 for the claim's alone; 0: uncertain; unset: none"),
-	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, 1,
-		"1: in force; 0: uncertain; unset: none"));
+	REC_INT(struct row_filter, anti_spoofing, "AntiSpoofing", REC_OPTIONAL, 0, GUARDS_MAC,
+		"1: in force; 2: only for the MAC address; 0: uncertain; unset: none"));
 
 RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
 	"the addresses that UDP servers are to answer from",

@@ -166,9 +166,11 @@ extern const struct rec_desc rec_link_place;
 struct row_filter {
 	struct rec_int
 		rules; /* packet_filter_hash() of its pool, or 1 if only the claim has a filter */
-	struct rec_int anti_spoofing; /* 1 */
+	struct rec_int anti_spoofing; /* GUARDS_* */
 };
 extern const struct rec_desc rec_row_filter;
+#define GUARDS_ALL 1 /* antiSpoofing */
+#define GUARDS_MAC 2 /* macSpoofCheck */
 
 /* --- answers of UDP servers --------------------------------------------------------------- */
 

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+#include "common/record/multus_keys.h"
 #include "common/wire/api_front.h"
 
 #include "common/wire/api_internal.h"
@@ -122,7 +123,12 @@ RECORD(rec_pod_attach, struct pod_attach, "pod", NULL, "a sandbox that starts",
 	REC_BOOL(struct pod_attach, sealed, "sealed", REC_OPTIONAL,
 		"its runtime takes no further interface: fail unless all devices are there"),
 	REC_STRLIST(struct pod_attach, ips, "ips", REC_OPTIONAL, MAX_POD_IPS, check_ip_address,
-		"its addresses, as the runtime has them"));
+		"its addresses, as the runtime has them"),
+	REC_STR(struct pod_attach, networks, "networks", REC_OPTIONAL, ANNOTATION_MAX_BYTES + 1,
+		NULL,
+		"its annotation of Multus, cut behind the limit: fail unless it has an interface for each entry"),
+	REC_BOOL(struct pod_attach, is_older, "older", REC_OPTIONAL,
+		"it was started before the caller, perhaps by Multus"));
 
 RECORD(rec_pod_attach_result, struct pod_attach_result, "attached pod", NULL,
 	"answer to an attach",

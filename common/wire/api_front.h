@@ -78,6 +78,10 @@ struct pod_attach {
 		sealed; /* the sandbox has its own network stack, which takes no further interface */
 	struct strlist
 		ips; /* of the sandbox, as the runtime has them: the pod has no influence on them */
+	const char *
+		networks; /* Multus's annotation, if nobody but netclaim serves it; else NULL */
+	struct rec_bool
+		is_older; /* than this nrihookd, so Multus may have served the sandbox */
 };
 struct pod_attach_result {
 	struct rec_int devices; /* that are in the sandbox now */

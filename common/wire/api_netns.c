@@ -50,9 +50,11 @@ const char *const drop_cause_names[] = {
 #define LINK_NAME(s, member, name, flags, doc)                                                 \
 	REC_STR(s, member, name, flags, MAX_IF_NAME, check_kernel_if_name, doc)
 
-#define UNBRIDGED(type_)                                                                       \
-	REC_INT(type_, unbridged, "unbridgedIfIndex", REC_OPTIONAL, 0, INT32_MAX,              \
-		"the link that must carry no frames of a bridge in the pod; 0: none; unset: no change")
+#define UNBRIDGED(type_)                                                                                 \
+	REC_INT(type_, unbridged, "unbridgedIfIndex", REC_OPTIONAL, 0, INT32_MAX,                        \
+		"the link that must carry no frames of a bridge in the pod; 0: none; unset: no change"), \
+		REC_STR(type_, guest_mac, "guestMAC", REC_OPTIONAL, 0, check_mac,                        \
+			"that link does carry the frames that come from this address, and all that arrive")
 
 RECORD(rec_netns_filter, struct netns_filter, "filter", NULL,
 	"the connections that a device allows",
@@ -79,6 +81,8 @@ RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send
 		"it may get addresses in the prefixes that routers advertise"),
 	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,
 		"bits per second; unset: no limit"),
+	REC_STR(struct netns_guard, only_mac, "onlyMAC", REC_OPTIONAL, 0, check_mac,
+		"antiSpoofing checks nothing but that a frame has this source"),
 	UNBRIDGED(struct netns_guard));
 
 RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wanted",
@@ -86,6 +90,10 @@ RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wan
 		struct netns_drops, filter, "filter", REC_OPTIONAL, "name, as in netns.filter"),
 	LINK_NAME(
 		struct netns_drops, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"));
+
+RECORD(rec_netns_count, struct netns_count, "interfaces", NULL, "of other programs",
+	REC_INT(struct netns_count, links, "links", REC_REQUIRED, 0, MAX_ANY_INT,
+		"their number, with the pod's first interface"));
 
 RECORD(rec_netns_verify, struct netns_verify, "expected tables", NULL,
 	"that netclaim has set in a pod",

@@ -35,6 +35,8 @@ struct netns_filter {
 	struct REC_LIST(struct packet_filter) filters;
 	struct rec_int
 		unbridged; /* index of a link that must carry no frames of a bridge; 0: none; unset: no change */
+	const char *
+		guest_mac; /* that link does carry frames from this MAC address, and all to it; or NULL */
 };
 struct netns_guard {
 	const char *if_name; /* of a bond it includes the members */
@@ -42,7 +44,9 @@ struct netns_guard {
 	struct strlist addresses; /* beside the link's link-local and SLAAC addresses */
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
-	struct rec_int unbridged; /* as above */
+	const char *only_mac;     /* anti_spoofing checks only this source; or NULL */
+	struct rec_int unbridged; /* both as above */
+	const char *guest_mac;
 };
 struct netns_drops {
 	const char *filter,
@@ -52,6 +56,12 @@ struct netns_verify {
 	const char *filter, *guard; /* as above */
 	struct rec_bool answers;
 };
+
+struct netns_count {
+	struct rec_int
+		links; /* without netclaim's, and those that the kernel puts into each namespace */
+};
+extern const struct rec_desc rec_netns_count;
 
 enum drop_cause {
 	DROP_INGRESS,

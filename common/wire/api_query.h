@@ -113,7 +113,7 @@ struct pool_status {
 	struct strlist offer;
 	const char *why_empty;
 	struct packet_filter packets;
-	struct rec_bool anti_spoofing, is_network;
+	struct rec_bool anti_spoofing, mac_spoof_check, is_network;
 	/* only if it stands for a network */
 	struct packed *settings; /* network_settings() */
 	char *why_unavailable;

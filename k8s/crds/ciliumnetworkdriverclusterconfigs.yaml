@@ -1081,6 +1081,10 @@ spec:
                                 items:
                                   description: A VLAN or a range.
                                   x-kubernetes-int-or-string: true
+                        macSpoofCheck:
+                          description: A device sends only from its own MAC address, with any IP address, also for
+                            a virtual machine behind it; default false.
+                          type: boolean
                         memlockLimit:
                           description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited,
                             or a quantity like 2Gi.'
@@ -1151,6 +1155,10 @@ spec:
                           description: 'Required for the plugin whereabouts: its reconciler, which would give away
                             the addresses of running pods, does not run.'
                           type: boolean
+                        replacesResource:
+                          description: The resource of a device plugin that its pods request beside their annotation;
+                            the chart's admission policy removes that request.
+                          type: string
                         resourceName:
                           description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
                             Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in
@@ -1472,6 +1480,10 @@ spec:
                                   description: A VLAN or a range.
                                   x-kubernetes-int-or-string: true
                           x-kubernetes-list-type: atomic
+                        macSpoofCheck:
+                          description: A device sends only from its own MAC address, with any IP address, also for
+                            a virtual machine behind it; default false.
+                          type: boolean
                         memlockLimit:
                           description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited,
                             or a quantity like 2Gi.'

@@ -40,3 +40,13 @@
 {{- $_ := set $.container "args" (concat ($.container.args | default list) .) }}
 {{- end }}
 {{- end }}
+
+{{- /*
+The patches of an admission policy that add the driver to a pod's required NRI plugins. A runtime whose default validator is
+on then creates none of the pod's containers while nrihookd is away. A list that the pod has in YAML's block style stays as it is.
+*/}}
+{{- define "netclaim.requirePlugin" -}}
+{{- $key := "required-plugins.noderesource.dev" -}}
+[string(object.metadata.?annotations[?"{{ $key }}"].orValue("[]")).trim()].filter(text, text.startsWith("[") && !text.contains("{{ . }}")).map(text,
+  JSONPatch{op: "add", path: "/metadata/annotations/{{ $key }}", value: '["{{ . }}"' + (text.matches(r"^\[\s*\]") ? "" : ", ") + text.substring(1)})
+{{- end }}

@@ -2,7 +2,8 @@
 {{- /*
 Serves the annotation of Multus. One policy turns its entries into limits for the DeviceClasses below, and the other refuses
 what the first cannot serve. CEL has no JSON parser, so they find the names with regular expressions. statd parses the text
-again, and refuses the pod if it reads other networks: statd/plan/claim_annotation.h.
+again, and refuses the pod if it reads other networks (statd/plan/claim_annotation.h), or if the pod has got past the
+policies (statd/goals/unserved.h).
 */}}
 {{- include "netclaim.defaults" . }}
 {{- if .Values.multusAnnotation.enabled }}
@@ -44,6 +45,8 @@ apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
   name: {{ $name }}.multus.{{ $driver }}
+  labels:
+    netclaim-beside-multus: {{ $beside | default false | quote }} # for "kubectl netclaim pods"
 spec:
   extendedResourceName: {{ $driver }}/{{ $name }}.multus
   selectors:
@@ -56,9 +59,15 @@ spec:
           pool: {{ quote $name }}
           multusDefinitions: {{ toJson $definitions }}
 {{- end }}
-{{- $hasLimit := printf `c.?resources.?limits.orValue({}).exists(name, name.startsWith("%s/") && name.endsWith(".multus"))` $driver }}
-{{- $reading := include "netclaim.readAnnotation" (dict "key" $key "networkOf" $networkOf "maxBytes" $maxBytes) }}
-{{- $isAnnotated := printf `object.metadata.?annotations[?"%s"].orValue("").trim() != "" && !object.spec.?hostNetwork.orValue(false) && !("kubernetes.io/config.mirror" in object.metadata.annotations)` $key }}
+{{- $isLimit := printf `name.startsWith("%s/") && name.endsWith(".multus")` $driver }}
+{{- $hasLimit := printf `c.?resources.?limits.orValue({}).exists(name, %s)` $isLimit }}
+{{- $reading := include "netclaim.readAnnotation" (dict "key" $key "taken" $taken "networkOf" $networkOf "maxBytes" $maxBytes "maxEntries" $maxEntries) }}
+{{- $hasSandbox := `!object.spec.?hostNetwork.orValue(false) && !("kubernetes.io/config.mirror" in object.metadata.annotations)` }}
+{{- $isAnnotated := printf `object.metadata.?annotations[?"%s"].orValue("").trim() != "" && %s` $key $hasSandbox }}
+{{- $schedulers := ternary .Values.multusAnnotation.schedulers nil (not (empty $beside)) }}
+{{- $names := dict "key" $key "taken" $taken "beside" $beside "isLimit" $isLimit }}
+{{- $resourceOf := dict }}
+{{- range .Values.networks }}{{ if .replacesResource }}{{ $_ := set $resourceOf .name .replacesResource }}{{ end }}{{ end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
@@ -69,64 +78,56 @@ metadata:
 spec:
   failurePolicy: Fail
   reinvocationPolicy: IfNeeded
+  {{- /*
+  Webhooks run after all policies, and the server repeats only a policy that has run before them. So this one has no
+  matchConditions, and its result must be right for a pod that it has changed already. It has one mutation, because each
+  further one would compute the variables again, from a pod that is half changed.
+  */}}
   matchConstraints:
     resourceRules:
       - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
-  matchConditions:
-    - name: is-annotated
-      expression: {{ quote $isAnnotated }}
   variables:
     {{- $reading | nindent 4 }}
+    - name: hasOurNetworks
+      expression: >-
+        variables.given != "" && {{ $hasSandbox }} &&
+        variables.networks.size() > 0 && variables.networks.size() <= {{ $maxEntries }} && !("" in variables.networks)
     - name: isOurs
-      expression: variables.networks.size() > 0 && variables.networks.size() <= {{ $maxEntries }} && !("" in variables.networks)
-    {{- /* The policy runs again after another one has changed the pod, which may have put a sidecar first. */}}
+      expression: variables.hasOurNetworks{{ with $schedulers }} && object.spec.schedulerName in {{ toJson . }}{{ end }}
+    - name: limits
+      expression: variables.networks.map(network, "{{ $driver }}/" + network + ".multus")
+    {{- /* A request for more devices than the pod has entries stays, so that the pod does not start without them. */}}
+    - name: replaced
+      {{- if $resourceOf }}
+      expression: >-
+        [variables.networks.map(network, {{ toJson $resourceOf }}[?network].orValue(""))].map(all, all.filter(name, name != "" &&
+          object.spec.containers.map(c, int(quantity(string(c.?resources.?limits[?name].orValue("0"))).asApproximateFloat())).sum()
+            <= all.filter(other, other == name).size()))[0]
+      {{- else }}
+      expression: '[""]'
+      {{- end }}
+    {{- /* The container with the limits gets the device files. A sidecar may have been put first since the last run. */}}
     - name: place
-      expression: object.spec.containers.transformList(i, c, {{ $hasLimit }}, i).first().orValue(0)
-    - name: resources
-      expression: '"/spec/containers/" + string(variables.place) + "/resources/"'
+      expression: >-
+        (object.spec.containers.transformList(i, c, {{ $hasLimit }}, i) +
+          object.spec.containers.transformList(i, c, c.?resources.?limits.orValue({}).exists(name, name in variables.replaced), i) + [0])[0]
   mutations:
     - patchType: JSONPatch
       jsonPatch:
         expression: >-
-          !variables.isOurs ? [] : ["limits", "requests"].map(kind,
-            ((kind == "limits" ? object.spec.containers[variables.place].?resources.?limits : object.spec.containers[variables.place].?resources.?requests).hasValue()
-              ? [] : [JSONPatch{op: "add", path: variables.resources + kind, value: {}}]) +
-            variables.networks.distinct().map(network, JSONPatch{op: "add",
-              path: variables.resources + kind + "/" + jsonpatch.escapeKey("{{ $driver }}/" + network + ".multus"),
-              value: string(variables.networks.filter(other, other == network).size())})).flatten()
-    - patchType: JSONPatch
-      jsonPatch:
-        {{- if $beside }}
-        {{- /* Multus attaches nothing to a pod without its annotation. */}}
-        expression: >-
-          !variables.isOurs ? [] : [
-            JSONPatch{op: "add", path: "/metadata/annotations/{{ $taken }}", value: object.metadata.annotations["{{ $key }}"]},
-            JSONPatch{op: "remove", path: "/metadata/annotations/" + jsonpatch.escapeKey("{{ $key }}")}]
-        {{- else }}
-        expression: >-
-          "{{ $taken }}" in object.metadata.annotations ? [JSONPatch{op: "remove", path: "/metadata/annotations/{{ $taken }}"}] : []
-        {{- end }}
-    {{- /* Only the scheduler makes a claim of a limit. So nodeName becomes an affinity, and the pod still ignores NoSchedule. */}}
-    {{- $required := "/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution" }}
-    - patchType: JSONPatch
-      jsonPatch:
-        expression: >-
-          !variables.isOurs || object.spec.?nodeName.orValue("") == "" ? [] :
-          (has(object.spec.affinity) ? [] : [JSONPatch{op: "add", path: "/spec/affinity", value: {}}]) +
-          (object.spec.?affinity.?nodeAffinity.hasValue() ? [] : [JSONPatch{op: "add", path: "/spec/affinity/nodeAffinity", value: {}}]) +
-          (object.spec.?affinity.?nodeAffinity.?requiredDuringSchedulingIgnoredDuringExecution.hasValue() ? [] :
-            [JSONPatch{op: "add", path: "{{ $required }}", value: {"nodeSelectorTerms": [{}]}}])
-    - patchType: JSONPatch
-      jsonPatch:
-        expression: >-
-          !variables.isOurs || object.spec.?nodeName.orValue("") == "" ? [] :
-          object.spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms.transformList(i, term,
-            (has(term.matchFields) ? [] : [JSONPatch{op: "add", path: "{{ $required }}/nodeSelectorTerms/" + string(i) + "/matchFields", value: []}]) +
-            [JSONPatch{op: "add", path: "{{ $required }}/nodeSelectorTerms/" + string(i) + "/matchFields/-",
-              value: {"key": dyn("metadata.name"), "operator": dyn("In"), "values": dyn([object.spec.nodeName])}}]).flatten() +
-          (has(object.spec.tolerations) ? [] : [JSONPatch{op: "add", path: "/spec/tolerations", value: []}]) +
-          [JSONPatch{op: "add", path: "/spec/tolerations/-", value: {"operator": "Exists", "effect": "NoSchedule"}},
-            JSONPatch{op: "remove", path: "/spec/nodeName"}]
+          variables.isOurs ?
+          {{- range list "addLimits" "removeLimits" "moveAnnotation" "replaceNodeName" }}
+            ({{ include (print "netclaim." .) $names | indent 12 | trim }}) +
+          {{- end }}
+            {{ include "netclaim.requirePlugin" $driver | indent 12 | trim }} :
+          {{- if $schedulers }}
+          {{- /* A webhook has named another scheduler since the last run, so Multus gets the pod back. */}}
+          variables.hasOurNetworks && !("{{ $key }}" in object.metadata.annotations) ?
+            {{ include "netclaim.removeLimits" $names | indent 12 | trim }} + [
+            JSONPatch{op: "add", path: "/metadata/annotations/" + jsonpatch.escapeKey("{{ $key }}"), value: string(variables.given)},
+            JSONPatch{op: "remove", path: "/metadata/annotations/{{ $taken }}"}] :
+          {{- end }}
+          []
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicyBinding
@@ -202,6 +203,39 @@ spec:
       messageExpression: >-
         "the annotation {{ $key }} names " + strings.quote(variables.entries[variables.networks.indexOf("")].join("/").find("^(?s).{0,320}")) +
         ", which no network of netclaim has in its definitions: correct the name, or add it there in the chart's values"
+    - expression: >-
+        "" in variables.networks || variables.networks.all(network,
+          object.spec.containers.exists(c, "{{ $driver }}/" + network + ".multus" in c.?resources.?limits.orValue({})))
+      message: >-
+        a webhook has changed the annotation {{ $key }} or the limits after netclaim's last turn, so the pod would lack a network:
+        set reinvocationPolicy to Never in that webhook, or write the annotation into the pod's template
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: netclaim-default-network
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}
+  validations:
+    - expression: object.metadata.?annotations[?"v1.multus-cni.io/default-network"].orValue("") == ""
+      message: >-
+        only Multus serves the annotation v1.multus-cni.io/default-network; without it, eth0 of this pod is in the cluster's network:
+        remove the annotation, and name the network in {{ $key }} to get it as a second interface
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: netclaim-default-network
+  labels:
+    app.kubernetes.io/name: netclaim
+spec:
+  policyName: netclaim-default-network
+  validationActions: [{{ ternary "Deny" "Warn" (not (empty .Values.multusAnnotation.refuseDefaultNetwork)) }}]
 {{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -241,27 +275,4 @@ spec:
   policyName: {{ . }}
   validationActions: [Deny]
 {{- end }}
-{{- end }}
-
-{{- /* The variables of both policies. entries has [namespace, name] for each entry, and networks its network or "". */}}
-{{- define "netclaim.readAnnotation" -}}
-- name: fits
-  expression: bytes(object.metadata.annotations["{{ .key }}"]).size() <= {{ .maxBytes }}
-- name: text
-  expression: 'variables.fits ? object.metadata.annotations["{{ .key }}"].trim() : ""'
-- name: written
-  expression: >-
-    variables.text.matches(r'[\[{"]')
-    ? variables.text.findAll(r'\{([^{}]|\{[^{}]*\})*\}').map(entry, ["namespace", "name"].map(key,
-        entry.find(r'(?i)"' + key + r'"\s*:\s*"[^"]*').find(r'[^"]*$')))
-    : variables.text.split(",").map(entry,
-        [entry.find("^[^/]*/").find("[^/]*").trim(), entry.find("^[^@]*").find("[^/]*$").trim()])
-- name: entries
-  expression: 'variables.written.map(entry, [entry[0] == "" ? string(request.namespace) : entry[0], entry[1]])'
-- name: networkOf
-  expression: {{ toJson .networkOf | quote }}
-- name: networks
-  expression: >-
-    variables.entries.map(entry, entry[1].contains("/") ? "" :
-      variables.networkOf[?entry.join("/")].or(variables.networkOf[?entry[1]]).orValue(""))
 {{- end }}

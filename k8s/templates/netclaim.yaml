@@ -10,11 +10,18 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 {{- range .Values.networks }}
 {{- $_ := set $needs "cni" (or $needs.cni (not (empty .ipam))) }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (not (empty .dhcp))) }}
+{{- $_ := set $needs "multusPods" (or $needs.multusPods (not (empty .definitions))) }}
 {{- $_ := set $values.managers (ternary "sriov" "macvlan" (has .type (list "sriov" "nic" "infiniband"))) true }}
 {{- end }}
 {{- range .Values.nodeConfig.addressPools }}
 {{- $_ := set $needs "cni" (or $needs.cni (kindIs "map" .ipam)) }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (kindIs "map" .dhcp)) }}
+{{- end }}
+{{- if and .Values.multusAnnotation.enabled (not .Values.multusAnnotation.besideMultus) }}
+{{- $_ := set $values.extraArgs "nrihookd" (append (.Values.extraArgs.nrihookd | default list) "--without-multus") }}
+{{- end }}
+{{- if $needs.multusPods }}
+{{- $_ := set $values.extraArgs "operatord" (append (.Values.extraArgs.operatord | default list) "--multus-pods") }}
 {{- end }}
 {{- if .Values.monitoring.podMonitor.enabled }}
 {{- $option := print "--metrics-address=" (include "netclaim.metricsAddress" .) }}
@@ -34,7 +41,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
+{{- range $name := list "rbac" "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "operator/multus-pods" "" (not (empty $needs.multusPods))) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
 {{- $text = regexReplaceAll "localhost/netclaim:[0-9.]+" $text $image | replace "imagePullPolicy: IfNotPresent" (printf "imagePullPolicy: %s" $.Values.image.pullPolicy) }}
@@ -46,7 +53,7 @@ metadata:
 {{- if eq $object.kind "Deployment" }}
 {{- include "netclaim.pod" (dict "pod" $object.spec.template.spec "values" $.Values) }}
 {{- if eq $name "operator/operator" }}
-{{- include "netclaim.container" (dict "container" (first $object.spec.template.spec.containers) "values" $.Values) }}
+{{- include "netclaim.container" (dict "container" (first $object.spec.template.spec.containers) "values" $values) }}
 {{- end }}
 {{ toYaml $object }}
 {{- else }}

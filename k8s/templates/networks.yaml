@@ -36,6 +36,9 @@
 {{- if and $definition (or .discovery .advertisedRoutes) (not (contains "\"advertisedRoutes\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop discovery and advertisedRoutes: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}
+{{- if and $definition (or .macSpoofCheck .replacesResource (contains "staysDown" (toJson .parameters))) (not (contains "\"macSpoofCheck\":" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop macSpoofCheck, replacesResource and staysDown: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
 {{- if and .shared (or (has .type (list "sriov" "nic" "infiniband")) (eq (toString .mode) "passthru")) }}
 {{- fail (printf "network %s: shared is not supported with the types sriov, nic and infiniband or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}

@@ -14,8 +14,6 @@
 
 #include "common/kube/documents/json_mask.h"
 
-#define NETWORK_STATUS "k8s.v1.cni.cncf.io/network-status"
-
 /* A pod whose networks netclaim attaches by Multus's annotation. */
 struct status_pod {
 	char *namespace, *name, *version;

@@ -12,6 +12,7 @@
 #include <utlist.h>
 
 #include "common/base/log.h"
+#include "common/kube/objects/multus_selection.h"
 #include "common/kube/objects/node_config.h"
 
 #define MAX_CALLS  16

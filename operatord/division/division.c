@@ -7,7 +7,7 @@
  * A decision takes time for every node. It is therefore made only if something has changed that it reads:
  * the configurations, the ledger, the time, or the division_facts_of() a node that an event has touched.
  *
- * The addresses of Nodes and Services are in no part. They are not in the ledger either: each decision reads them anew.
+ * The addresses of Nodes, Services and Multus's pods are in no part. They are not in the ledger either: each decision reads them anew.
  * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
  */
 #include "operatord/division/division.h"
@@ -173,12 +173,14 @@ static void retire_in_new_space(struct row *row)
 	}
 }
 
-/* A pod reaches Nodes and Services through its cluster, so no address space has their addresses. */
+/* A pod reaches Nodes and Services through its cluster, so no address space has their addresses. The address
+ * space of a pod of Multus is unknown. */
 static void collect_reserved(struct world *w)
 {
 	cleanup_ip_set struct ip_set hosts = {0};
 
 	ip_set_append_all(&hosts, services_addresses(&w->services));
+	multus_pods_add_addresses(&w->multus_pods, &hosts);
 	FOR_EACH_NODE (row, w)
 		ip_set_append_all(&hosts, &row->node_addresses);
 	ip_set_sort(&hosts);
@@ -346,7 +348,8 @@ bool division_is_current(struct world *w, int64_t now_s)
 {
 	struct divided *last = &w->divided;
 
-	if (w->replan || w->has_new_specs || w->services.is_outdated || now_s >= last->next_s ||
+	if (w->replan || w->has_new_specs || w->services.is_outdated ||
+		w->multus_pods.has_changed || now_s >= last->next_s ||
 		(w->ledger.is_due && now_s >= last->at_s + DRAFT_S))
 		last->is_current = false;
 	for (const struct row *row; (row = world_next_touched(w));)

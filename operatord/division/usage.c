@@ -78,14 +78,15 @@ static void describe_fixed(const struct usage *u, struct ip ip, struct buf *to)
 		usage_describe_holder(u, to);
 	else
 		buf_puts(to,
-			"that of a Node, a Service or a StatefulSet; choose another address");
+			"that of a Node, a Service, a StatefulSet or a pod of Multus; choose another address");
 }
 
 static void describe_range(const struct usage *u, struct buf *to)
 {
 	buf_printf(to, "%" PRIu64 " of its %" PRIu64 " addresses in use", u->used, u->total);
 	if (u->reserved > 0)
-		buf_printf(to, ", %" PRIu64 " reserved for Nodes or Services", u->reserved);
+		buf_printf(to, ", %" PRIu64 " reserved for Nodes, Services or pods of Multus",
+			u->reserved);
 	if (u->holder && u->held > 0) {
 		buf_printf(to, ", and %" PRIu64 " ", u->held);
 		usage_describe_holder(u, to);

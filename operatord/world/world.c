@@ -57,6 +57,8 @@ const struct json_mask *world_mask(enum source source)
 		return &ledger_mask;
 	if (source == SOURCE_SERVICES)
 		return services_mask;
+	if (source == SOURCE_PODS)
+		return &multus_pods_mask;
 	if (source == SOURCE_API_SERVER)
 		return cluster_hosts_mask;
 	if (source == SOURCE_CONFIGS)
@@ -350,6 +352,8 @@ void world_begin(struct world *w, enum source source)
 	w->hosts.has_slice &= source != SOURCE_API_SERVER;
 	if (source == SOURCE_SERVICES)
 		services_begin(&w->services);
+	if (source == SOURCE_PODS)
+		multus_pods_begin(&w->multus_pods);
 }
 
 static void row_deleted(struct world *w, struct row *row, enum source source, uint64_t version)
@@ -376,6 +380,10 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 	if (source == SOURCE_SERVICES) {
 		services_event(&w->services, object, event == KUBE_DELETED);
 		return w->services.is_outdated;
+	}
+	if (source == SOURCE_PODS) {
+		multus_pods_event(&w->multus_pods, object, event == KUBE_DELETED);
+		return w->multus_pods.has_changed;
 	}
 	if (source == SOURCE_API_SERVER) {
 		cluster_hosts_read_slice(&w->hosts, event == KUBE_DELETED ? NULL : object);
@@ -411,6 +419,10 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 		services_synced(&w->services);
 		return;
 	}
+	if (source == SOURCE_PODS) {
+		multus_pods_synced(&w->multus_pods);
+		return;
+	}
 	if (source == SOURCE_API_SERVER) {
 		w->hosts.is_forbidden = false;
 		if (!w->hosts.has_slice)
@@ -435,7 +447,8 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 bool world_is_synced(const struct world *w)
 {
 	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
-	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_READINESS]);
+	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_READINESS]) &&
+	       (!w->multus_pods.is_watched || w->synced[SOURCE_PODS]);
 }
 
 bool world_has_hidden_fields(const struct world *w)
@@ -504,6 +517,7 @@ void world_fini(struct world *w)
 	ip_set_fini(&w->divided.ranges);
 	ip_set_fini(&w->divided.scarce);
 	services_fini(&w->services);
+	multus_pods_fini(&w->multus_pods);
 	cluster_hosts_fini(&w->hosts);
 	ip_set_fini(&w->reserved);
 	HASH_FOR_EACH (struct config, c, w->configs)

@@ -21,6 +21,7 @@
 #include "operatord/world/ledger.h"
 #include "operatord/world/node_spec.h"
 #include "operatord/world/report.h"
+#include "operatord/world/multus_pods.h"
 #include "operatord/world/services.h"
 
 #define CILIUM_VERSION "cilium.io/v2alpha1"
@@ -39,6 +40,7 @@ enum source {
 	SOURCE_LEDGER,
 	SOURCE_SERVICES,
 	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig has nodesViaEth0 */
+	SOURCE_PODS,       /* with --multus-pods */
 	SOURCES
 };
 
@@ -212,8 +214,9 @@ struct world {
 	uint64_t n_changes;  /* grows whenever a row is touched, and with each division */
 	json_t *networks;    /* as the last node reported that offers all; equal reports share it */
 	struct services services;
+	struct multus_pods multus_pods;
 	struct cluster_hosts hosts;
-	struct ip_set reserved; /* addresses of Nodes, Services and StatefulSets; a result of the division */
+	struct ip_set reserved; /* addresses of Nodes, Services, StatefulSets and Multus's pods; a result of the division */
 	bool has_cilium; /* the nodes are CiliumNodes */
 	struct row *rows;
 	struct config *configs;

@@ -136,7 +136,7 @@ char *pool_why_refusing(const struct node_config *config, const struct examples 
 
 	LIST_FOR_EACH (const struct example, example, examples) {
 		const struct example_claim claim = {
-			&config->spec, pool, example->manager, &example->device, false};
+			&config->spec, pool, example->manager, &example->device, false, NULL};
 
 		if (!pool->parameters ||
 			!pool_match_example(pool, example->manager, &example->device))

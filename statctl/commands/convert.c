@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The command `convert`: NetworkAttachmentDefinitions as networks, and MultiNetworkPolicies as their
- * filters. This file reads the files and prints the result; convert/ has no input or output.
+ * filters. Pods and their controllers are judged by the result. This file reads the files and prints the result; convert/ has no input or output.
  *
  * The policies are applied after all definitions, so the order of the input does not matter.
  */
@@ -12,6 +12,7 @@
 #include "statctl/convert/networks.h"
 #include "statctl/convert/policy.h"
 #include "statctl/convert/verify.h"
+#include "statctl/convert/workloads.h"
 
 #define EXIT_INCOMPLETE 3
 #define DEFINITION_KIND "NetworkAttachmentDefinition"
@@ -23,6 +24,8 @@ struct converter {
 	size_t counts[REMARK_ERROR + 1]; /* of definitions, by their worst remark */
 	struct policies policies;
 	size_t policy_counts[REMARK_ERROR + 1];
+	struct workloads workloads;
+	size_t n_unchanged, n_differing, n_stopped; /* of those */
 	bool has_bad_file;
 };
 
@@ -30,12 +33,13 @@ static void convert_object(
 	struct converter *all, const struct manifest *m, const struct manifest_object *object)
 {
 	const bool is_policy = str_equal(object->kind, POLICY_KIND);
+	const bool is_workload = is_workload_kind(object->kind);
 	const char *namespace = all->options.namespace;
 	struct definition d = {0};
 	struct doc *doc;
 	struct err err;
 
-	if (!is_policy && !str_equal(object->kind, DEFINITION_KIND)) {
+	if (!is_policy && !is_workload && !str_equal(object->kind, DEFINITION_KIND)) {
 		cli_print_error(
 			"%s:%u: %s: the kind \"%s\" is passed over: only a " DEFINITION_KIND
 			" or " POLICY_KIND " is converted",
@@ -45,7 +49,16 @@ static void convert_object(
 	}
 	if (manifest_open(m, object, NULL, NULL, &doc, &err) < 0) {
 		cli_print_error("%s", err.message);
-		(is_policy ? all->policy_counts : all->counts)[REMARK_ERROR]++;
+		if (is_workload)
+			all->has_bad_file = true;
+		else
+			(is_policy ? all->policy_counts : all->counts)[REMARK_ERROR]++;
+		return;
+	}
+	if (is_workload) {
+		workloads_read(&all->workloads, m->name, object->line, object->kind,
+			doc_root(doc), namespace ? namespace : GLOBAL_NAMESPACE);
+		doc_free(doc);
 		return;
 	}
 	if (is_policy) {
@@ -86,6 +99,22 @@ static void report(const struct conversion *c, size_t counts[static REMARK_ERROR
 	counts[c->worst]++;
 }
 
+static void judge_workloads(struct converter *all, const json_t *networks)
+{
+	LIST_FOR_EACH (struct workload, w, &all->workloads) {
+		const struct conversion *c = &w->conversion;
+
+		if (workload_is_repeated(&all->workloads, w))
+			continue;
+		workload_judge(w, networks);
+		for (size_t i = 0; i < c->remarks.n; i++)
+			cli_print_error("%s", c->remarks.v[i]);
+		all->n_unchanged += c->remarks.n == 0;
+		all->n_differing += c->remarks.n > 0 && c->worst == REMARK_NOTE;
+		all->n_stopped += c->worst != REMARK_NOTE;
+	}
+}
+
 /* The templates are documents of their own, since neither the chart nor a configuration has them. */
 static void print_result(struct converter *all)
 {
@@ -100,11 +129,12 @@ static void print_result(struct converter *all)
 		report(&d->conversion, all->counts);
 	for (size_t i = 0; i < all->policies.n; i++)
 		report(policies_conversion(&all->policies, i), all->policy_counts);
+	judge_workloads(all, networks);
 	/* An empty list would remove all networks where it is applied. */
 	if (all->networks.n > 0)
 		output_tree(
 			format, json_pack("{sO so*}", "networks", networks, "multusAnnotation",
-					all->networks.needs_annotation
+					all->networks.needs_annotation || all->workloads.n > 0
 						? json_pack("{sb sb}", "enabled", true,
 							  "besideMultus", true)
 						: NULL));
@@ -132,9 +162,13 @@ static int summarize(const struct converter *all)
 		cli_print_error("statctl: policies: %zu complete, %zu incomplete, %zu invalid",
 			policies[REMARK_NOTE], policies[REMARK_INCOMPLETE],
 			policies[REMARK_ERROR]);
+	if (all->workloads.n > 0)
+		cli_print_error(
+			"statctl: pods and workloads with an annotation of Multus: %zu move unchanged, %zu differ, %zu cannot move yet",
+			all->n_unchanged, all->n_differing, all->n_stopped);
 	if (counts[REMARK_ERROR] + policies[REMARK_ERROR] > 0 || all->has_bad_file)
 		return EXIT_FAILURE;
-	if (counts[REMARK_INCOMPLETE] + policies[REMARK_INCOMPLETE] > 0)
+	if (counts[REMARK_INCOMPLETE] + policies[REMARK_INCOMPLETE] + all->n_stopped > 0)
 		return EXIT_INCOMPLETE;
 	return EXIT_SUCCESS;
 }
@@ -162,5 +196,6 @@ int run_convert(struct statctl *s UNUSED, const struct request *request, struct 
 	status = summarize(&all);
 	converted_networks_fini(&all.networks);
 	policies_fini(&all.policies);
+	workloads_fini(&all.workloads);
 	return status;
 }

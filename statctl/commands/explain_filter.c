@@ -75,6 +75,9 @@ void explain_filter_of_pool(const struct pool_status *pool)
 	if (pool->anti_spoofing.v)
 		output_field("sources", TINT_NONE, "%s allows only the device's own addresses",
 			owner.s);
+	else if (pool->mac_spoof_check.v)
+		output_field("sources", TINT_NONE,
+			"%s allows only the device's own MAC address", owner.s);
 }
 
 static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
@@ -83,7 +86,8 @@ static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
 	const int64_t hash = pool ? packet_filter_hash(&pool->packets) : 0;
 
 	if (problem_find(row, PROBLEM_FILTER) ||
-		(pool && pool->anti_spoofing.v && !present.anti_spoofing.v))
+		(pool && (pool->anti_spoofing.v || pool->mac_spoof_check.v) &&
+			!present.anti_spoofing.v))
 		return false;
 	if (!pool)
 		return present.rules.v || !present.rules.set;
@@ -104,7 +108,8 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 		explain_filter_of_pool(pool);
 	show_filter("the claim", &row->config->packets);
 	if (!row->filter && !packet_filter_field(&row->config->packets) &&
-		!(pool && (packet_filter_field(&pool->packets) || pool->anti_spoofing.v)))
+		!(pool && (packet_filter_field(&pool->packets) || pool->anti_spoofing.v ||
+				  pool->mac_spoof_check.v)))
 		return;
 	if (row->state.v != STATE_ATTACHED && !problem_find(row, PROBLEM_FILTER))
 		output_field("filter", TINT_NONE, "will be set before the interface comes up");

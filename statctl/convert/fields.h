@@ -28,7 +28,7 @@ struct conversion {
 	json_t *parameters;
 	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
 	bool has_default_route[2]; /* in the main table, and without a metric */
-	bool has_static_ipam;
+	bool has_static_ipam, has_ranges;
 	bool annotation_has_ips, annotation_has_mac; /* a pod's annotation can bring these */
 	bool has_sbr;
 	bool has_exact_names;   /* case matters, as for the API server */

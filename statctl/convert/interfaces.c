@@ -16,9 +16,26 @@
 #define DEFAULT_BRIDGE  "cni0"
 #define BRIDGE_RESOURCE "bridge.network.kubevirt.io/" /* followed by the bridge's name */
 
+/* Multus takes a device of this resource for each entry, so the pods request it. has_variables: a device plugin also
+ * names the devices in the containers' variables PCIDEVICE_*. */
+static void replace_resource(const struct section *s, bool has_variables)
+{
+	struct err err;
+
+	if (!s->c->resource || check_resource_name(s->c->resource, &err) < 0)
+		return;
+	conversion_set(s->c, "replacesResource", json_string(s->c->resource));
+	if (has_variables)
+		conversion_set(s->c, "resourceName", json_string(s->c->resource));
+}
+
 /* In `parent` these characters would make a pattern. */
 static int check_parent_name(const char *text, struct err *err)
 {
+	if (strstr(text, "${") || strstr(text, "{{"))
+		return err_set(err, ERR_INVALID,
+			"\"%.64s\" has a variable that is not resolved: convert the definition as the cluster has it",
+			text);
 	if (strpbrk(text, "*?[\\:"))
 		return err_set(err, ERR_INVALID,
 			"\"%.64s\" would be read as a pattern or an address: use the interface's name",
@@ -106,7 +123,9 @@ void convert_bridge(struct section *s)
 	section_remark(s, "bridge", REMARK_NOTE,
 		"the plugin creates a missing bridge, and netclaim does not: let the nodes' own configuration create %s%s",
 		name, json_object_get(s->c->network, "vlan") ? " with vlan_filtering" : "");
-	if (!str_equal(s->c->resource, resource))
+	if (str_equal(s->c->resource, resource))
+		replace_resource(s, false);
+	else
 		report_resource(s);
 	convert_mtu(s);
 	convert_runtime_mac(s);
@@ -120,10 +139,11 @@ void convert_bridge(struct section *s)
 		"is a setting of the bridge itself, and left out: set it in the nodes' own configuration if they need it");
 	section_drop(s, "enabledad", REMARK_NOTE,
 		"is left out: netclaim checks static addresses, and those of ranges as conflictDetection says");
-	section_drop(s, "macspoofchk", REMARK_INCOMPLETE,
-		"is left out: add antiSpoofing: true, which also refuses other IP addresses than the pod's");
-	section_drop(s, "hairpinMode|portIsolation|disableContainerInterface",
-		REMARK_INCOMPLETE,
+	if (section_bool(s, "macspoofchk").v)
+		conversion_set(s->c, "macSpoofCheck", json_true());
+	if (section_bool(s, "disableContainerInterface").v)
+		conversion_set_parameter(s->c, "interface", "staysDown", json_true());
+	section_drop(s, "hairpinMode|portIsolation", REMARK_INCOMPLETE,
 		"is left out, since netclaim has no such setting: keep this definition with Multus if the pod needs it");
 }
 
@@ -165,6 +185,8 @@ void convert_host_device(struct section *s)
 			"the name or PCI address of the adapter of %s", path ? path : other);
 
 		ask_for_parent(s, path ? "kernelpath" : "type", json_string_value(what));
+		if (!path)
+			replace_resource(s, true);
 	} else if (s->c->worst != REMARK_ERROR) {
 		section_remark(s, "device", REMARK_ERROR,
 			"is missing, and so are hwaddr, kernelpath, pciBusID and the annotation resourceName");
@@ -201,6 +223,7 @@ void convert_sriov(struct section *s)
 
 	conversion_set(s->c, "type", json_string("sriov"));
 	ask_for_parent(s, device ? "deviceID" : "type", json_string_value(what));
+	replace_resource(s, true);
 	if (vlan.v)
 		conversion_set(s->c, "vlan", json_integer(vlan.v));
 	else if (vlan.set)

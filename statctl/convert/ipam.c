@@ -141,6 +141,10 @@ static void set_ranges(struct section *ipam, struct ranges *ranges)
 		section_remark(ipam, NULL, REMARK_ERROR,
 			"makes %zu ranges, and a network has at most %d: combine them", n,
 			MAX_RANGES - 1);
+	c->has_ranges = true;
+	if (c->worst != REMARK_ERROR)
+		section_remark(ipam, NULL, REMARK_NOTE,
+			"Multus still assigns these addresses, and does not know which ones netclaim's pods have: while both run, shrink the definition's range, and give the network the rest");
 	if (n == 1) {
 		conversion_set(c, "subnet", json_string(text_at(only, "subnet")));
 		if (*text_at(only, "rangeStart"))

@@ -16,7 +16,7 @@ static void read_capabilities(struct section *plugin)
 {
 	cleanup_section struct section s = section_object(plugin, "capabilities");
 
-	if (plugin->c->has_static_ipam)
+	if (plugin->c->has_static_ipam || plugin->c->has_ranges)
 		plugin->c->annotation_has_ips |= section_bool(&s, "ips").v;
 	else
 		section_drop(&s, "ips", REMARK_INCOMPLETE,
@@ -48,9 +48,11 @@ static const struct plugin {
 	{"ipvlan", true, convert_ipvlan},
 	{"vlan", true, convert_vlan},
 	{"bridge", true, convert_bridge},
+	{"cnv-bridge", true, convert_bridge}, /* its name in OpenShift Virtualization */
 	{"host-device", true, convert_host_device},
 	{"sriov", true, convert_sriov},
 	{"tuning", false, convert_tuning},
+	{"cnv-tuning", false, convert_tuning},
 	{"sbr", false, convert_sbr},
 	{"rdma", false, convert_rdma},
 };

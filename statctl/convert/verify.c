@@ -74,6 +74,15 @@ static char *format_config(const json_t *networks)
 	return allocated(json_dumps(config, JSON_COMPACT));
 }
 
+int verify_decode(const json_t *network, struct node_config *ret, struct err *err)
+{
+	json_auto_t *one = json_pack("[o]", json_shared(network));
+	cleanup_free char *text = format_config(one);
+	json_auto_t *tree = json_loads(text, 0, NULL);
+
+	return config_decode(tree, NULL, NULL, ret, err);
+}
+
 /* Fills *ret with the path and the text of each mistake. */
 static void find_mistakes(const json_t *networks, struct strmap *ret)
 {

@@ -33,6 +33,9 @@ static bool check_link(const struct diagnosis *d)
 	else if (!d->found.is_up.set)
 		bad = report_bad(r, "link", "delete the pod",
 			"a process in the pod has deleted the interface, or moved it away");
+	else if (!d->found.is_up.v && config_interface(d->row->config)->stays_down.v)
+		report_unchecked(r, "link",
+			"is down, as staysDown asks for, and carries no packet until a program in the pod sets it up");
 	else if (!d->found.is_up.v && !fault)
 		bad = report_bad(r, "link", "set it up in the pod, or delete the pod",
 			"a process in the pod has set the interface down");

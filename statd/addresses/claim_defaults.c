@@ -34,13 +34,6 @@ void list_following_parameters(const struct device_config *config, struct strlis
 			strlist_add_once(to, at.path);
 }
 
-const struct learnt *learnt_of(const struct device_config *config)
-{
-	static const struct learnt nothing;
-
-	return config->learnt ? config->learnt : &nothing;
-}
-
 int defaults_read(const struct pool *pool, const struct device_config *config,
 	struct device_config *ret, struct err *err)
 {

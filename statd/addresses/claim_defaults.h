@@ -12,7 +12,6 @@
 /* Whether a change of this parameter in a pool reaches its running pods. */
 bool parameter_follows(const struct parameter_at *at);
 void list_following_parameters(const struct device_config *config, struct strlist *to);
-const struct learnt *learnt_of(const struct device_config *config); /* never NULL */
 
 /* Writes the pool's parameters for this device that can change under a running pod. pool may be NULL. */
 int defaults_read(const struct pool *pool, const struct device_config *config,

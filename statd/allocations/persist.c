@@ -51,7 +51,9 @@ static int64_t version_of_row(const struct alloc_row *row)
 {
 	const struct device_config *c = row->config;
 
-	if (c && c->learnt && c->learnt->address_space)
+	if (learnt_of(c)->address_space || config_interface(c)->stays_down.v ||
+		learnt_of(c)->guards_only_mac.v ||
+		(row->filter && row->filter->anti_spoofing.v == GUARDS_MAC))
 		return RECORD_VERSION;
 	if (alloc_row_is_on_bridge(row))
 		return RECORD_VERSION_ONE_SPACE;

@@ -40,6 +40,7 @@ struct network {
 	char *subnet, *range, *address, *gateway;
 	struct strlist exclude;
 	struct strlist definitions; /* the chart uses them for its DeviceClass and its policy */
+	char *replaced_resource;    /* only the chart reads it */
 	struct rec_bool dhcp, router_advertisements, advertised_routes;
 	struct pool_dhcp of_dhcp;
 	char *address_pool;

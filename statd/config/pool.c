@@ -145,19 +145,29 @@ static int check_parameters(const struct pool *pool, struct err *err)
 	return rc;
 }
 
+int pool_guards(const struct pool *pool)
+{
+	if (pool && pool->anti_spoofing.v)
+		return GUARDS_ALL;
+	return pool && pool->mac_spoof_check.v ? GUARDS_MAC : 0;
+}
+
 const char *pool_filter_field(const struct pool *pool)
 {
 	const char *field = pool ? packet_filter_field(&pool->packets) : NULL;
 
-	return !field && pool && pool->anti_spoofing.v ? "antiSpoofing" : field;
+	if (field || !pool_guards(pool))
+		return field;
+	return pool_guards(pool) == GUARDS_ALL ? "antiSpoofing" : "macSpoofCheck";
 }
 
 bool pool_learn_filter(const struct pool *pool, struct device_config *config)
 {
-	const bool filters = pool_filter_field(pool) != NULL;
+	const bool filters = pool_filter_field(pool) != NULL, only_mac = pool_guards(pool) == GUARDS_MAC;
 
-	if (filters == (config->learnt && config->learnt->pool_filters.v))
+	if (filters == learnt_of(config)->pool_filters.v && only_mac == learnt_of(config)->guards_only_mac.v)
 		return false;
+	config_learnt(config)->guards_only_mac = (struct rec_bool){only_mac, only_mac};
 	config_learnt(config)->pool_filters = (struct rec_bool){filters, filters};
 	return true;
 }
@@ -176,7 +186,7 @@ const char *packet_path_why_unfiltered(const struct packet_path *path, const str
 		return "RDMA bypasses the kernel";
 	if (path->is_l3s)
 		return "an ipvlan in mode l3s bypasses the filters of its pod";
-	if (pool && pool->anti_spoofing.v && path->kind & KIND_IB_VF)
+	if (pool_guards(pool) && path->kind & KIND_IB_VF)
 		return "antiSpoofing is for Ethernet, and the device is of InfiniBand";
 	return NULL;
 }

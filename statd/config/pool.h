@@ -48,7 +48,7 @@ struct pool {
 	struct rec_bool is_preferred;
 	struct device_config *parameters; /* as written; NULL: none */
 	struct packet_filter packets;
-	struct rec_bool anti_spoofing;
+	struct rec_bool anti_spoofing, mac_spoof_check;
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
 	bool is_network;      /* no field: it stands for an entry of spec.networks */
 };
@@ -74,7 +74,11 @@ extern const struct rec_desc rec_pool;
 		"the only connections that pods accept by these devices, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"), \
 	REC_EGRESS(struct pool, "the same for the connections that pods may open"), \
 	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL, \
-		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false")
+		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"), \
+	REC_BOOL(struct pool, mac_spoof_check, "macSpoofCheck", REC_OPTIONAL, \
+		"a device sends only from its own MAC address, with any IP address, also for a virtual machine behind it; default false")
+/* GUARDS_*, or 0 if the pool allows any source. pool may be NULL. */
+int pool_guards(const struct pool *pool);
 int check_memlock(const char *text, struct err *err);
 
 /* Attributes for the devices that a filter matches, in whatever pool. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/example/example_claim.h"
 
+#include "common/record/multus_keys.h"
 #include "statd/addresses/claim_addresses.h"
 #include "statd/plan/claim_fit.h"
 #include "statd/plan/claim_identity.h"
@@ -59,9 +60,18 @@ static int try_claim(
 {
 	char name[] = "example";
 	struct pool taking_all = *e->pool;
+	json_auto_t *pod = json_pack("{s{ss s{ss*}}}", "metadata", "uid", name, "annotations",
+		MULTUS_NETWORKS, e->annotation);
+	json_auto_t *of_class =
+		e->annotation ? json_pack("[{ss s{ss s{s[s]}}}]", "source", "FromClass",
+					"opaque", "driver", name, "parameters",
+					"multusDefinitions", EXAMPLE_DEFINITION)
+			      : NULL;
 	const struct plan_rules rules = {.driver_name = name,
 		.cluster_id = name,
 		.is_example = true,
+		.pod = e->annotation ? pod : NULL,
+		.address_pools = e->annotation ? &e->spec->address_pools : NULL,
 		.pools = &(struct pool_list){.pools = {&taking_all, 1}}};
 	json_auto_t *results = json_array();
 	const struct claim claim = {.metadata = &(struct claim_metadata){.name = name,
@@ -69,7 +79,7 @@ static int try_claim(
 					    .uid = name},
 		.status = &(struct claim_status){
 			.allocation = &(struct claim_allocation){&(
-				struct claim_allocation_devices){results, NULL}},
+				struct claim_allocation_devices){results, of_class}},
 			.reserved_for = {
 				&(struct claim_consumer){.name = name, .uid = name}, 1}}};
 	struct tables tables;

@@ -6,6 +6,8 @@
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 
+#define EXAMPLE_DEFINITION "example"
+
 struct example_claim {
 	const struct node_config_spec *spec;
 	const struct pool *pool;
@@ -13,6 +15,8 @@ struct example_claim {
 	const struct device *device;
 	/* Real claims may bring their own addresses, so it is no mistake that the pool's routes lack some. */
 	bool may_bring_addresses;
+	const char *
+		annotation; /* of Multus, with one entry of the name EXAMPLE_DEFINITION; may be NULL */
 };
 
 /* Fails if the node would refuse the claim. One namespace that the pool's limits allow is enough: others may be meant to

@@ -57,7 +57,7 @@ static int plan_example(const struct example_node *node, const struct network *n
 {
 	const struct node_config_spec *spec = &node->config->spec;
 	const struct example_claim claim = {spec, pool_find(&spec->pools, network->name),
-		manager_type_parse(device->manager), device->device, true};
+		manager_type_parse(device->manager), device->device, true, NULL};
 
 	return example_claim_plan(&claim, ret, err);
 }
@@ -292,7 +292,7 @@ void example_pod_start(const struct example_node *node, const struct network *ne
 	const struct pool *pool = pool_find(&node->config->spec.pools, network->name);
 	struct example_pod *p = NEW(struct example_pod, .node = *node,
 		.manager = manager_type_parse(device->manager),
-		.has_anti_spoofing = pool->anti_spoofing.v,
+		.has_anti_spoofing = pool_guards(pool) != 0,
 		.has_own_mtu = !config_interface(network->pool.parameters)->mtu.set,
 		.fds = {-1, -1}, .done = done, .ctx = ctx);
 	struct err err;

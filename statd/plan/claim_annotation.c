@@ -7,6 +7,53 @@
 
 #define WHERE "the pod's annotation " MULTUS_NETWORKS
 
+/* --- the text --------------------------------------------------------------------------- */
+
+/* Multus refuses that, too. */
+static int check_default_routes(const struct selections *all, struct err *err)
+{
+	size_t n_v4 = 0, n_v6 = 0;
+
+	LIST_FOR_EACH (const struct selection, entry, all) {
+		n_v4 += entry->v4_gateway_count;
+		n_v6 += entry->v6_gateway_count;
+	}
+	if (n_v4 > 1 || n_v6 > 1)
+		return err_set(err, ERR_INVALID,
+			"default-route: a pod can have only one gateway of each family");
+	return 0;
+}
+
+int annotation_parse(
+	const char *text, const char *namespace, struct selections *ret, struct err *err)
+{
+	if (strlen(text) > ANNOTATION_MAX_BYTES)
+		return err_set(
+			err, ERR_INVALID, "is longer than %d bytes", ANNOTATION_MAX_BYTES);
+	return selections_parse(text, namespace, ret, err) < 0 ? -1
+							       : check_default_routes(ret, err);
+}
+
+int annotation_check_keys(const struct selections *all, const struct selection *entry,
+	struct strlist *warnings, struct err *err)
+{
+	cleanup_free char *where = xasprintf("network %zu (%.63s/%.64s)",
+		(size_t)(entry - all->v) + 1, entry->namespace, entry->name);
+
+	if (entry->unsupported_key)
+		return err_set(err, ERR_INVALID,
+			"%s: the key \"%.64s\" is not supported; netclaim reads name, namespace, interface, ips, mac and default-route",
+			where, entry->unsupported_key);
+	if (entry->unknown_key) {
+		strlist_printf(warnings,
+			"the annotation " MULTUS_NETWORKS
+			": %s: the key \"%.64s\" is ignored, as Multus ignores it",
+			where, entry->unknown_key);
+		str_sanitize(warnings->v[warnings->n - 1]);
+	}
+	return 0;
+}
+
 /* --- entries and devices ------------------------------------------------------------------ */
 
 /* NULL if the item is not for the annotation. */
@@ -34,10 +81,7 @@ static int parse(struct plan *plan, const json_t *pod, struct err *err)
 		return err_set(err, ERR_INVALID,
 			"is missing, but the pod asks for a resource that ends in " MULTUS_RESOURCE_SUFFIX
 			": remove that limit");
-	if (strlen(text) > ANNOTATION_MAX_BYTES)
-		return err_set(err, ERR_INVALID, "has %zu bytes, and at most %d are supported",
-			strlen(text), ANNOTATION_MAX_BYTES);
-	return selections_parse(text, plan->claim->metadata->namespace, &plan->annotation, err);
+	return annotation_parse(text, plan->claim->metadata->namespace, &plan->annotation, err);
 }
 
 /* Gives the entry the first free item whose network stands for this definition. */
@@ -52,24 +96,12 @@ static bool assign(struct plan *plan, const struct own_configs *configs,
 		item->entry = entry;
 		item->entry_if_name = selection_if_name(
 			&plan->annotation, (size_t)(entry - plan->annotation.v));
+		if (plan->annotation.n > 1)
+			item->entry_rank = entry - plan->annotation.v + 1 +
+					   (entry->has_default_route ? MULTUS_MAX_NETWORKS : 0);
 		return true;
 	}
 	return false;
-}
-
-/* Multus refuses that, too. */
-static int check_default_routes(const struct selections *all, struct err *err)
-{
-	size_t n_v4 = 0, n_v6 = 0;
-
-	LIST_FOR_EACH (const struct selection, entry, all) {
-		n_v4 += entry->v4_gateway_count;
-		n_v6 += entry->v6_gateway_count;
-	}
-	if (n_v4 > 1 || n_v6 > 1)
-		return err_set(err, ERR_INVALID,
-			"default-route: a pod can have only one gateway of each family");
-	return 0;
 }
 
 static int assign_all(struct plan *plan, const struct own_configs *configs, struct err *err)
@@ -79,10 +111,8 @@ static int assign_all(struct plan *plan, const struct own_configs *configs, stru
 			xasprintf("%s/%s", entry->namespace, entry->name);
 		const size_t number = (size_t)(entry - plan->annotation.v) + 1;
 
-		if (entry->other_key)
-			return err_set(err, ERR_INVALID,
-				"network %zu (%.128s): the key \"%.64s\" is not supported; netclaim reads name, namespace, interface, ips, mac and default-route",
-				number, full_name, entry->other_key);
+		if (annotation_check_keys(&plan->annotation, entry, &plan->warnings, err) < 0)
+			return -1;
 		if (!assign(plan, configs, entry, full_name) &&
 			(strchr(entry->name, '/') ||
 				!assign(plan, configs, entry, entry->name)))
@@ -94,7 +124,7 @@ static int assign_all(struct plan *plan, const struct own_configs *configs, stru
 		if (!item->entry && definitions_of(configs, item))
 			return err_set(err, ERR_INVALID,
 				"has no entry for device %s: remove the limits that end in " MULTUS_RESOURCE_SUFFIX
-				" from the pod's manifest",
+				" from the pod's manifest, and check that no webhook replaces the annotation",
 				item->result->device);
 	return 0;
 }
@@ -109,8 +139,7 @@ int annotation_assign(struct plan *plan, const struct own_configs *configs, cons
 	if (!is_needed)
 		return 0;
 	plan->lacks_pod = !pod;
-	if (parse(plan, pod, err) == 0 && check_default_routes(&plan->annotation, err) == 0 &&
-		assign_all(plan, configs, err) == 0)
+	if (parse(plan, pod, err) == 0 && assign_all(plan, configs, err) == 0)
 		return 0;
 	str_sanitize(err->message);
 	return err_wrap(err, WHERE);
@@ -223,6 +252,8 @@ int annotation_apply(struct plan_item *item, const struct pool *pool,
 	rc = read_settings(item->entry, address_pool_of(pool, address_pools), &settings, err);
 	if (!pool || !config_driver(pool->parameters))
 		settings.pod_if_name = xstrdup(item->entry_if_name);
+	if (item->entry_rank)
+		config_learnt(&settings)->rank = (struct rec_int){item->entry_rank, true};
 	if (rc == 0 && item->entry->ips.n == 0 && needs_ips(pool))
 		rc = err_set(err, ERR_INVALID,
 			"network %s gives no addresses: add \"ips\" to the entry", pool->name);

@@ -9,7 +9,12 @@
 
 #include "statd/claims/claim_internal.h"
 
-#define ANNOTATION_MAX_BYTES 8192 /* k8s/templates/multus.yaml has the same limit */
+/* These two check what can be known without a claim, for `statctl convert` too. The first fills *ret. The second
+ * warns of a key that nobody reads. */
+int annotation_parse(
+	const char *text, const char *namespace, struct selections *ret, struct err *err);
+int annotation_check_keys(const struct selections *all, const struct selection *entry,
+	struct strlist *warnings, struct err *err);
 
 /* Sets the member `entry` of the items. pod is NULL if it was not read; if it is needed, the call
  * then sets plan->lacks_pod and fails. */

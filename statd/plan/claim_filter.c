@@ -63,13 +63,13 @@ struct row_filter filter_present(const struct alloc_row *row)
 	return row->filter ? *row->filter : (struct row_filter){0};
 }
 
-static bool has_anti_spoofing(const struct pool_list *pools, const struct alloc_row *row)
+static int64_t guards_of(const struct pool_list *pools, const struct alloc_row *row)
 {
 	const struct pool *pool = pool_of(pools, row);
 
-	if (filter_is_unknown(pools, row))
-		return filter_present(row).anti_spoofing.set;
-	return pool && pool->anti_spoofing.v;
+	if (filter_is_unknown(pools, row) && filter_present(row).anti_spoofing.set)
+		return learnt_of(row->config)->guards_only_mac.v ? GUARDS_MAC : GUARDS_ALL;
+	return pool_guards(pool);
 }
 
 /* A bond has one table for its sources, if the pool of any member asks for it. */
@@ -77,13 +77,13 @@ struct row_filter filter_wanted(
 	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *row)
 {
 	const struct pool *pool = pool_of(pools, row);
-	bool guards = has_anti_spoofing(pools, row);
+	int64_t guards = guards_of(pools, row);
 	struct row_filter wanted = {0};
 	const struct table_row *at = NULL;
 
 	while (!guards && (at = bond_next_row(tables, row, at)))
-		guards = has_anti_spoofing(pools, alloc_row_of(at));
-	wanted.anti_spoofing = (struct rec_int){guards, guards};
+		guards = guards_of(pools, alloc_row_of(at));
+	wanted.anti_spoofing = (struct rec_int){guards, guards != 0};
 	if (pool && pool->packets_hash)
 		wanted.rules = (struct rec_int){pool->packets_hash, true};
 	else if (filter_is_unknown(pools, row) && filter_present(row).rules.v)

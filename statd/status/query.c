@@ -551,6 +551,7 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 					  : NULL,
 			.why_empty = empty_pool_reason(s, p),
 			.anti_spoofing = p->anti_spoofing,
+			.mac_spoof_check = p->mac_spoof_check,
 			.is_network = {p->is_network, p->is_network},
 		};
 		rec_copy(&rec_packet_filter, &r.pools.v[i].packets, &p->packets);

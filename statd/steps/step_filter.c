@@ -175,6 +175,20 @@ static struct rec_int unbridged_link(const struct statd *s, const struct alloc_r
 							    : (struct rec_int){0, true};
 }
 
+/* The only source that the link's frames may have, if nothing else of them is checked; else NULL. A virtual machine
+ * takes the configured address, and its launcher may give the link another one. */
+static const char *only_mac(const struct statd *s, const struct alloc_row *row)
+{
+	if (wanted_of(s, row).anti_spoofing.v != GUARDS_MAC)
+		return NULL;
+	return config_mac(row->config) ? config_mac(row->config) : row->mac;
+}
+
+static const char *guest_mac(const struct statd *s, const struct alloc_row *row)
+{
+	return wanted_of(s, row).rules.set ? NULL : only_mac(s, row);
+}
+
 /* --- FILTER ------------------------------------------------------------------------------- */
 
 /* A socket can be bound to a member of a bond. */
@@ -197,7 +211,8 @@ void filter_request_init(
 
 	*r = (struct netns_filter){.name = filter_link_name(row, ret->member),
 		.filters.v = ret->filters,
-		.unbridged = unbridged_link(s, row)};
+		.unbridged = unbridged_link(s, row),
+		.guest_mac = guest_mac(s, row)};
 	if (pool && packet_filter_field(&pool->packets))
 		ret->filters[r->filters.n++] = pool->packets;
 	if (row->config && packet_filter_field(&row->config->packets))
@@ -272,6 +287,8 @@ struct netns_guard guard_request(const struct statd *s, const struct alloc_row *
 		.autoconf = {has_autoconf(row), true},
 		.bits_per_s = filter_bandwidth(own),
 		.unbridged = unbridged_link(s, own),
+		.guest_mac = guest_mac(s, own),
+		.only_mac = only_mac(s, row),
 	};
 
 	add_configured(row, NETNS_MAX_SOURCES, &request.addresses);

@@ -14,6 +14,12 @@ from procs import ROOT, wait_for
 from real_node import start
 
 KEY, TAKEN = "k8s.v1.cni.cncf.io/networks", "netclaim-networks"
+REQUIRED = "required-plugins.noderesource.dev"
+OF_MULTUS = "the pod is left to Multus"
+
+
+def has_limits(pod):
+    return ".multus" in json.dumps(pod.get("spec"))
 
 
 def chart(*networks, **option):
@@ -31,19 +37,20 @@ def chart(*networks, **option):
 class Annotated:
     """Starts pods that have nothing but the annotation."""
 
-    def __init__(self, node, played, world):
+    def __init__(self, node, played, world, beside):
         self.node, self.played, self.world, self.cluster = node, played, world, played.cluster
+        self.beside, self.ids = beside, itertools.count()
         self.names, self.installed = (f"pod-{n}" for n in itertools.count()), []
 
     def install(self, *networks, **option):
-        done = chart(*networks, **option)
+        done = chart(*networks, besideMultus=self.beside, **option)
         assert done.returncode == 0, done.stderr
         self.installed = [found for found in yaml.safe_load_all(done.stdout) if found]
         self.cluster.apply(*self.installed)
         plain = [{k: v for k, v in network.items() if k != "definitions"} for network in networks]
         start(self.node, self.played, self.world, *plain, wait=0)
         wait_for(lambda: ".multus" in json.dumps(self.admit("lan", dry=True)), 30, "the policy")
-        if not option.get("besideMultus"):
+        if not self.beside:
             wait_for(lambda: "message" in self.admit("none", dry=True), 30, "the refusals")
 
     def remove(self):
@@ -51,12 +58,13 @@ class Annotated:
             group, kind = found["apiVersion"], found["kind"].lower()
             plural = {"y": f"{kind[:-1]}ies", "s": f"{kind}es"}.get(kind[-1], f"{kind}s")
             self.cluster.ok("DELETE", f"/apis/{group}/{plural}/{found['metadata']['name']}")
-        wait_for(lambda: "spec" in self.admit("none", dry=True), 30, "the end of the policies")
+        wait_for(lambda: "spec" in self.admit("none", dry=True), 30, "the end of the refusals")
+        wait_for(lambda: not has_limits(self.admit("lan", dry=True)), 30, "the end of the policy")
 
-    def admit(self, text, dry=False, **spec):
-        """Returns the pod, or the server's refusal."""
-        text = text if isinstance(text, str) else json.dumps(text)
-        pod = {"metadata": {"name": next(self.names), "annotations": {KEY: text}}}
+    def admit(self, text, dry=False, annotations=None, **spec):
+        """Returns the pod, or the server's refusal. text None: the pod lacks the annotation."""
+        own = {} if text is None else {KEY: text if isinstance(text, str) else json.dumps(text)}
+        pod = {"metadata": {"name": next(self.names), "annotations": own | (annotations or {})}}
         pod["spec"] = {"containers": [{"name": "main", "image": "localhost/none"}], **spec}
         path = f"/api/v1/namespaces/{self.node.namespace}/pods{'?dryRun=All' if dry else ''}"
         return self.cluster.api("POST", path, pod)[1]
@@ -70,8 +78,13 @@ class Annotated:
         return claim
 
     def attach(self, pod, sandbox):
-        ids = {"podUID": pod["metadata"]["uid"], "sandboxID": pod["metadata"]["name"]}
-        self.node.hook.call("pod.attach", ids, [sandbox.fd])
+        """As nrihookd does."""
+        metadata, annotations = pod["metadata"], pod["metadata"].get("annotations", {})
+        request = {"podUID": metadata["uid"], "sandboxID": f"{metadata['name']}-{next(self.ids)}"}
+        request |= {"podName": metadata["name"], "podNamespace": metadata["namespace"]}
+        if text := annotations.get(TAKEN, None if self.beside else annotations.get(KEY)):
+            request["networks"] = text
+        self.node.hook.call("pod.attach", request, [sandbox.fd])
         return sandbox
 
     def run(self, text, **spec):
@@ -84,15 +97,18 @@ class Annotated:
         pod = self.admit(text)
         if "spec" not in pod:
             return pod["message"]
+        if self.beside and not has_limits(pod):
+            assert TAKEN not in pod["metadata"]["annotations"]
+            return OF_MULTUS
         with pytest.raises(mprpc.Error) as refused:
             self.prepare(pod)
         return str(refused.value)
 
 
-@pytest.fixture(name="pods")
-def annotated_pods(real_node, played, world):
+@pytest.fixture(name="pods", params=[False, True], ids=["alone", "beside Multus"])
+def annotated_pods(request, real_node, played, world):
     if played.cluster.minor < 36:
         pytest.skip("MutatingAdmissionPolicy is stable from Kubernetes 1.36")
-    made = Annotated(real_node, played, world)
+    made = Annotated(real_node, played, world, request.param)
     yield made
     made.remove()

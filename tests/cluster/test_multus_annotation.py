@@ -9,13 +9,12 @@ import random
 import pytest
 
 import mprpc
-from annotated_pods import KEY, TAKEN, annotated_pods, chart  # noqa: F401 (a fixture)
+from annotated_pods import KEY, OF_MULTUS, REQUIRED, TAKEN, annotated_pods, chart, has_limits  # noqa: F401 (a fixture)
 from cluster_netclaim import ACCOUNT
 from controlplane import MERGE_PATCH
 from procs import wait_for
 from world import HOST, OUTSIDE, ROUTER, reaches
 
-ONE_VERSION = True
 pytestmark = pytest.mark.needs_root
 
 LAN = {
@@ -28,6 +27,7 @@ LAN = {
 }
 BARE = {"name": "bare", "definitions": ["x/other", "bare"]}
 MAC = "02:00:00:aa:bb:cc"
+PLUGINS = '["networkdriver.cilium.io"]'
 
 
 def addresses(sandbox, name):
@@ -86,6 +86,59 @@ def test_default_route_stays_when_the_network_changes(pods, entry):
     assert way_to(sandbox, "203.0.113.1") == ("net1", HOST[0])
 
 
+def test_later_entry_has_the_default_route(pods):
+    """Each CNI plugin puts its default route first, and Multus then applies the key default-route."""
+    preferred = {"interface": {"defaultRoute": "Preferred"}}
+    networks = [
+        {"name": name, "definitions": [name], "parameters": preferred | {"routes": [route]}}
+        for name, route in zip("ab", ({"destination": "default", "gateway": f"10.6.{n}.1"} for n in (1, 2)), strict=True)
+    ]
+    pods.install(LAN, *networks)
+    a, b = ({"name": name, "interface": name, "ips": [f"10.6.{n}.2/24"]} for n, name in enumerate("ab", 1))
+    for entries, first in [([a, b], "b"), ([b, a], "a"), ([a | {"default-route": ["10.6.1.1"]}, b], "a")]:
+        assert way_to(pods.run(entries), "203.0.113.1")[0] == first, entries
+
+
+def test_key_that_multus_ignores_is_only_a_warning(pods):
+    pods.install(LAN)
+    assert reaches(pods.run([{"name": "lan", "gateway": [ROUTER[0]]}]), ROUTER[0])
+    path = f"/api/v1/namespaces/{pods.node.namespace}/events"
+    wait_for(lambda: 'gateway\\" is ignored' in json.dumps(pods.cluster.get(path)), 10, "the Event")
+
+
+def test_network_replaces_the_resource_of_a_device_plugin(pods):
+    def containers(count):
+        amounts = {"example.com/vf": count, "cpu": "1m"}
+        asking = {"name": "dpdk", "image": "none", "resources": {"limits": amounts}}
+        return [{"name": "proxy", "image": "none"}, asking]
+
+    pods.install(LAN | {"replacesResource": "example.com/vf"})
+    assert "net2" in pods.run("lan, lan", containers=containers("2")).links()
+    proxy, dpdk = pods.admit("lan", dry=True, containers=containers("1"))["spec"]["containers"]
+    wanted = {"cpu": "1m", "networkdriver.cilium.io/lan.multus": "1"}
+    assert (proxy["resources"], dpdk["resources"]) == ({}, {"limits": wanted, "requests": wanted})
+    greedy = pods.admit("lan", dry=True, containers=containers("2"))["spec"]["containers"][1]
+    assert greedy["resources"]["limits"]["example.com/vf"] == "2"
+
+
+def test_other_required_plugins_stay(pods):
+    pods.install(LAN)
+    for own, wanted in [("[a, b]", '["networkdriver.cilium.io", a, b]'), (PLUGINS, PLUGINS), ("- a", "- a")]:
+        pod = pods.admit("lan", dry=True, annotations={REQUIRED: own})
+        assert pod["metadata"]["annotations"][REQUIRED] == wanted
+
+
+def test_default_network_can_be_refused(pods):
+    def admit():
+        return pods.admit(None, dry=True, annotations={"v1.multus-cni.io/default-network": "lan"})
+
+    pods.install(LAN, refuseDefaultNetwork=True)
+    if pods.beside:
+        assert "spec" in admit()
+    else:
+        wait_for(lambda: "only Multus serves" in admit().get("message", ""), 30, "the refusal")
+
+
 def test_pod_with_a_node_name(pods):
     """It starts on a cordoned node, as it would without the policy, and keeps its own affinity."""
     pods.install(LAN)
@@ -126,7 +179,8 @@ def test_what_cannot_be_served_stops_the_pod(pods):
         ("routed", 'network routed gives no addresses: add "ips"'),
         ("lan@a, lan@a", 'have the name "a"'),
     ]:
-        assert cause in pods.refusal(text), text
+        said = pods.refusal(text)
+        assert cause in said or said == OF_MULTUS, text
     assert pods.node.rows() == []
     for text in "[]", " ":
         assert "limits" not in pods.admit(text)["spec"]["containers"][0]["resources"]
@@ -167,8 +221,7 @@ def sidecar_policy():
     ]
 
 
-@pytest.mark.parametrize("beside", [False, True])
-def test_pod_with_a_sidecar_has_its_network_once_and_keeps_the_annotation(pods, beside):
+def test_pod_with_a_sidecar_has_its_network_once_and_keeps_the_annotation(pods):
     def change(annotations):
         """Returns the pod's annotations, or None after a refusal."""
         path = f"/api/v1/namespaces/{pods.node.namespace}/pods/{pods.last['metadata']['name']}"
@@ -177,23 +230,26 @@ def test_pod_with_a_sidecar_has_its_network_once_and_keeps_the_annotation(pods, 
         assert code == 200 or "create the pod again" in pod["message"], pod
         return pod["metadata"]["annotations"] if code == 200 else None
 
-    pods.install(LAN, besideMultus=beside)
+    pods.install(LAN)
     pods.installed += sidecar_policy()
     pods.cluster.apply(*sidecar_policy())
     wait_for(lambda: len(pods.admit("lan", dry=True)["spec"]["containers"]) == 2, 30, "the sidecar")
     pods.run("lan")
     assert len(pods.node.rows()) == 1
 
-    own = {TAKEN if beside else KEY: "lan"}
+    own = {TAKEN if pods.beside else KEY: "lan", REQUIRED: PLUGINS}
     wait_for(lambda: not change({KEY: "lan, lan"}), 30, "the refusal")
     assert not change(dict.fromkeys(own)) and not change({TAKEN: "lan@x"})
     assert change({KEY: "lan", "other": "x"}) == own | {"other": "x"}
 
 
+@pytest.mark.parametrize("pods", [True], indirect=True, ids=["beside Multus"])
 def test_beside_multus_each_pod_has_one_owner(pods):
-    pods.install(LAN, besideMultus=True)
+    pods.install(LAN, schedulers=["default-scheduler"])
+    other = pods.admit("lan", schedulerName="volcano")
+    assert other["metadata"]["annotations"] == {KEY: "lan"} and not has_limits(other)
     assert "side" in pods.run("lan@side").links()
-    assert pods.last["metadata"]["annotations"] == {TAKEN: "lan@side"}
+    assert pods.last["metadata"]["annotations"] == {TAKEN: "lan@side", REQUIRED: PLUGINS}
     for text in "ovs", "lan, ovs":
         pod = pods.admit(text, nodeName=pods.node.node)
         assert pod["metadata"]["annotations"] == {KEY: text} and pod["spec"]["nodeName"]
@@ -205,7 +261,7 @@ def test_pod_that_multus_has_attached_too_does_not_start(pods, world):
     pod, sandbox = pods.admit("lan"), world.pod()
     pods.prepare(pod)
     sandbox.ip("link add net1 type veth")
-    with pytest.raises(mprpc.Error, match=r'"net1" already exists.*besideMultus'):
+    with pytest.raises(mprpc.Error, match=r'"net1" already exists.*Delete the pod.*besideMultus'):
         pods.attach(pod, sandbox)
 
 
@@ -299,7 +355,7 @@ def test_pod_has_what_multus_would_read_or_is_refused(pods):
     for text in (random_text(rng) for _ in range(50)):
         pod = pods.admit(text)
         outcomes.append("refused by the policy")
-        if "spec" not in pod:
+        if not has_limits(pod):
             continue
         outcomes[-1] = "refused by the node"
         with contextlib.suppress(mprpc.Error):

@@ -6,10 +6,12 @@ import json
 import subprocess
 import time
 
+import yaml
+
 from manifest_cases import CLUSTER_CONFIGS
 from operator_netclaim import LEDGER, NODES, USER
 from played_nodes import REFUSED, TAINT, part_of, span
-from procs import BUILD
+from procs import BUILD, ROOT
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-209"}
@@ -183,6 +185,27 @@ def test_addresses_that_no_range_gives_away(played, cluster):
     finally:
         cluster.ok("DELETE", path)
     played.start_pods("a", "lan", 2)
+
+
+def test_addresses_of_multus_pods_are_not_given_away(played, cluster, namespace):
+    def make_pod(name, address, resources):
+        status = json.dumps([{"name": "default/lan", "interface": "net1", "ips": [address]}])
+        metadata = {"annotations": {"k8s.v1.cni.cncf.io/network-status": status}}
+        spec = {"containers": [{"name": "main", "image": "none", "resources": resources}]}
+        cluster.make_pod(namespace, name, node="elsewhere", metadata=metadata, spec=spec)
+
+    cluster.apply(*yaml.safe_load_all((ROOT / "k8s/operator/multus-pods.yaml").read_text()))
+    make_pod("old", "192.168.1.200", {})
+    make_pod("own", "192.168.1.202", {"limits": {"driver.example.com/lan.multus": "1"}})
+    played.join("a")
+    played.configure(LAN | {"range": "192.168.1.200-202"})
+    played.operator.start("operatord", "--multus-pods")
+    assert played.wait(lambda: part_of(played["a"].spec, "lan")) == {"192.168.1.201"}
+    make_pod("new", "192.168.1.201", {})
+    played.wait(lambda: "192.168.1.201" not in part_of(played["a"].spec, "lan"))
+    cluster.delete_pod(namespace, "old")
+    played.start_pods("a", "lan", 2)
+    assert {*played["a"].pods} == {"192.168.1.200", "192.168.1.202"}
 
 
 def test_pod_of_another_network_holds_no_address_while_a_rollout_is_stopped(played, cluster):

@@ -24,7 +24,8 @@ static void selection_fini(struct selection *s)
 	strlist_fini(&s->ips);
 	strlist_fini(&s->gateways);
 	free(s->mac);
-	free(s->other_key);
+	free(s->unsupported_key);
+	free(s->unknown_key);
 }
 
 void selections_fini(struct selections *s)
@@ -296,22 +297,29 @@ static bool has_value(struct json_text value)
 	return json_text_next(&walk, &key, &item) > 0;
 }
 
-static char *find_other_key(struct json_text object)
+static bool is_key_of(const char *name, const char *const *keys, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (strcasecmp(keys[i], name) == 0)
+			return true;
+	return false;
+}
+
+static void find_other_keys(struct json_text object, struct selection *s)
 {
 	static const char *const read[] = {"name", "namespace", "interface", "interfaceRequest", "ips", "mac", "default-route"};
+	static const char *const of_multus[] = {"cni-args", "portMappings", "bandwidth", "infiniband-guid", "deviceID",
+		"ipam-claim-reference"};
 	struct json_text_walk walk = json_text_walk(object);
 	struct json_text key, value;
 
 	while (json_text_next(&walk, &key, &value)) {
 		cleanup_free char *name = shape_text(key);
-		size_t i = 0;
+		char **first = is_key_of(name, of_multus, ARRAY_SIZE(of_multus)) ? &s->unsupported_key : &s->unknown_key;
 
-		while (i < ARRAY_SIZE(read) && strcasecmp(read[i], name) != 0)
-			i++;
-		if (i == ARRAY_SIZE(read) && has_value(value))
-			return take_ptr(name);
+		if (!*first && !is_key_of(name, read, ARRAY_SIZE(read)) && has_value(value))
+			*first = take_ptr(name);
 	}
-	return NULL;
 }
 
 static int parse_object(struct json_text object, const char *namespace, struct selections *ret, struct err *err)
@@ -339,7 +347,7 @@ static int parse_object(struct json_text object, const char *namespace, struct s
 	read_texts(shape_get(object, "default-route"), &s.gateways);
 	s.has_default_route = json_text_is(shape_get(object, "default-route"), '[');
 	s.mac = shape_get_text(object, "mac");
-	s.other_key = find_other_key(object);
+	find_other_keys(object, &s);
 	if (check_interface(s.interface, err) < 0) {
 		selection_fini(&s);
 		return -1;

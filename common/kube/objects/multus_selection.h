@@ -12,13 +12,12 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
+#include "common/record/multus_keys.h"
 
-#define MULTUS_NETWORKS "k8s.v1.cni.cncf.io/networks"
-#define MULTUS_DEFAULT  "v1.multus-cni.io/default-network"
+#define NETWORK_STATUS "k8s.v1.cni.cncf.io/network-status"
+#define MULTUS_DEFAULT "v1.multus-cni.io/default-network"
 
-/* Beside Multus, the admission policy moves the text here, so that Multus attaches nothing. */
-#define MULTUS_TAKEN    "netclaim-networks"
-/* The policy asks for each network by the extended resource DRIVER/NETWORK and this suffix. */
+/* The admission policy asks for each network by the extended resource DRIVER/NETWORK and this suffix. */
 #define MULTUS_RESOURCE_SUFFIX ".multus"
 
 #define MULTUS_MAX_NETWORKS 256
@@ -32,7 +31,8 @@ struct selection {
 	struct strlist ips, gateways; /* gateways: those of default-route */
 	bool has_default_route;       /* also an empty list asks for it */
 	char *mac;                    /* NULL: none */
-	char *other_key; /* the first key with a value beside these, the names and the interface; or NULL */
+	/* The first key with a value that netclaim does not read: one that Multus acts on, and one that Multus ignores. */
+	char *unsupported_key, *unknown_key;
 };
 
 struct selections {

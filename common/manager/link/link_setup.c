@@ -407,7 +407,7 @@ bool link_setup_has_options(const struct device_config *config)
 		return false;
 	return config->routes.n || config->rules.n || config->neighbors.n || i->mac || has_numbers(i) ||
 	       i->promiscuous.set || i->all_multicast.set || i->addr_gen_mode.set || i->addresses.n || i->vrf ||
-	       inherits(config) || i->addressing.v == ADDRESSING_SLAAC;
+	       i->stays_down.v || inherits(config) || i->addressing.v == ADDRESSING_SLAAC;
 }
 
 bool link_setup_is_complete(const struct link_info *link)
@@ -506,6 +506,8 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return -1;
 	if (!link->up && keep_down)
 		return 0;
+	if (config_interface(s->config)->stays_down.v)
+		return link->up ? 0 : set_addr_gen_mode(s, link, err);
 	if (!link->up && set_up(s, link, err) < 0)
 		return -1;
 	if (link_needs_canary(s->config) && link_canary_add(s->pod, link->ifindex, err) < 0)

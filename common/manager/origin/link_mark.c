@@ -99,7 +99,7 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 			}
 			return err_set(err, ERR_CONFLICT,
 				NAME_COLLISION ": \"%s\" already exists in pod namespace (possibly from CNI). %s", name,
-				strstr(name, "net") ? "Create the pod again. If the new pod fails too, set another podIfName, or multusAnnotation.besideMultus in the chart if Multus and netclaim both serve its annotation."
+				strstr(name, "net") ? "Delete the pod. If a new pod fails too, set another podIfName, or multusAnnotation.besideMultus in the chart if Multus and netclaim both serve its annotation."
 						    : "Set another podIfName, and create the pod again.");
 		}
 		if (err->kind != ERR_NOT_FOUND)

@@ -10,7 +10,6 @@
 #include "common/netdev/netlink/nl.h"
 #include "common/wire/api_manager.h"
 
-#define LINK_MARK_PREFIX "netclaim:"
 /* "netclaim:<claim uid>:<device>[:<share>]", each at most 63 bytes (api_internal.h). What follows behind a
  * space is LINK_MARK_UNFINISHED, or from a version before 0.2 and means nothing. */
 #define LINK_MARK_SIZE   208

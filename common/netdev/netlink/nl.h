@@ -53,6 +53,9 @@ const char *link_number_name(enum link_number which);
 	(IFF_DEBUG | IFF_NOTRAILERS | IFF_NOARP | IFF_DYNAMIC | IFF_MULTICAST | IFF_PORTSEL |  \
 		IFF_AUTOMEDIA | IFF_PROMISC | IFF_ALLMULTI)
 
+/* The alias of each link of a claim begins with this: common/manager/origin/link_mark.h. */
+#define LINK_MARK_PREFIX "netclaim:"
+
 #define LOOPBACK_INDEX 1 /* in every namespace: LOOPBACK_IFINDEX, include/net/flow.h */
 #define LINK_CARRIER 0x10000 /* IFF_LOWER_UP (linux/if.h), which net/if.h does not have */
 

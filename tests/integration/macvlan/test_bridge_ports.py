@@ -14,6 +14,7 @@ import netclaim as nc
 import netlink_bytes as nl
 import nsfd
 from child_node import link_in
+from definitions import Converted, definition
 from filter_node import all_tables, block
 from lan_node import NETWORK, LanNode, addresses_of, kinds, network_ready, slow_down
 from node_builder import Use
@@ -349,6 +350,65 @@ def test_guest_keeps_the_lan_through_restarts_and_repairs(node, guest, network):
         assert "inet " not in use.pod.ip("address show net1-nic") + use.pod.ip("address show net1")
         assert kinds(node) == []
     assert not ports(node) and "net1" in use.pod.links()
+
+
+MACHINE = {"interface": {"hardwareAddr": "02:00:00:00:99:01"}}
+
+
+def add_machine(pod, guest):
+    """KubeVirt gives the machine the link's MAC address, and the link another one."""
+    add_guest(pod, guest, f"{GUEST}/24")
+    pod.ip("link set net1-nic address 02:00:00:00:99:02")
+
+
+def converted(**fields):
+    result = Converted(definition({"type": "cnv-bridge", "bridge": BRIDGE} | fields))
+    assert result.status == 0, result.errors
+    return result.networks[0]
+
+
+def test_target_of_a_migration_sends_nothing(node, guest):
+    """The next pod of a machine has its MAC address while the machine still runs elsewhere."""
+    node.start_networks(converted(disableContainerInterface=True))
+    with Use(node, "lan-0", MACHINE) as use:
+        node.restart("statd", "dmgr-macvlan")
+        use.attach()
+        assert "UP" not in link_in(use.pod)["flags"] and kinds(node) == []
+        assert "as staysDown asks for" in node.statctl("diagnose", "lan-0")
+        (counted,) = json.loads(node.host.ip(f"-json -stats link show {port_of(node)}"))
+        assert counted["stats64"]["rx"]["packets"] == 0
+        add_machine(use.pod, guest)
+        wait_reaches(guest, ROUTER[0])
+        node.restart("statd", "dmgr-macvlan")
+        use.attach()
+        assert reaches(guest, ROUTER[0]) and kinds(node) == []
+
+
+def test_machine_may_use_any_ip_address_but_only_its_mac_address(node, guest):
+    node.start_networks(converted(macspoofchk=True))
+    with Use(node, "lan-0", MACHINE) as use:
+        add_machine(use.pod, guest)
+        wait_reaches(guest, ROUTER[0])
+        node.restart("statd", "netnsd", "dmgr-macvlan")
+        use.attach()
+        assert reaches(guest, ROUTER[0]) and kinds(node) == []
+        guest.ip("link set eth0 address 02:00:00:00:99:03")
+        assert not reaches(guest, ROUTER[0])
+        assert "02:00:00:00:99:03" not in node.host.run("bridge", "fdb")
+
+
+def test_mac_spoof_check_of_a_running_pod(node):
+    node.start_networks(PORTS)
+    with Use(node, "lan-0", None) as use:
+        change_network(node, PORTS | {"macSpoofCheck": True}, use)
+        wait_for(lambda: node.rows()[0].get("Filter"), 10, node.rows)
+        use.pod.ip(f"address add {GUEST}/24 dev net1")
+        assert source_seen(use.pod, node.world.peer, ROUTER[0], GUEST) == GUEST
+        assert "only the device's own MAC address" in node.statctl("explain", "lan-0")
+        assert "No fault was found" in node.statctl("diagnose", "lan-0")
+        assert [record["version"] for record in node.records().values()] == [5]
+        use.pod.ip("link set net1 address 02:00:00:00:99:03")
+        assert not reaches(use.pod, ROUTER[0])
 
 
 @pytest.mark.parametrize("is_running", [True, False], ids=["watched", "unseen"])

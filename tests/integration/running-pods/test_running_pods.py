@@ -63,6 +63,15 @@ def test_routes_are_added_and_removed(node):
         assert not problems(node)
 
 
+def test_change_that_has_failed_is_taken_back(node):
+    start(node)
+    with Use(node, "lan-0", None) as use:
+        change(use, mtu=9000)
+        wait_for(lambda: problems(node), 10, "the problem")
+        change(use)
+        wait_for(lambda: not problems(node), 10, lambda: problems(node))
+
+
 def test_settings_return_to_those_of_a_new_pod(node):
     start(node)
     with Use(node, "lan-0", None) as use:

@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+#include "netnsd/inquiry.h"
+
+/* Counts the interfaces that other programs have given a pod. It has no context, and its result is a struct netns_count. */
+inquiry_job link_count;
