@@ -90,6 +90,12 @@ A container with a limit but no claim
 	have such limits, in the pod's annotation _DRIVER/containers-with-limits_. nrihookd
 	refuses a listed container that has no claim for its limit.
 
+A pod with fewer interfaces than its annotation of Multus names
+	statd counts the interfaces of a pod that has the annotation _netclaim-networks_, or with
+	*--without-multus* the annotation _k8s.v1.cni.cncf.io/networks_. Each entry needs a device
+	of netclaim, or an interface from another program. So a sandbox that Multus has served
+	passes. In a sandbox that is older than nrihookd, a network with a _driver_ needs no interface.
+
 The second pod that uses a claim
 	A claim that two pods use is prepared only for the first pod. nrihookd recognises a
 	container of the second pod because the claim's metadata file is mounted into it.
@@ -148,6 +154,11 @@ The second pod that uses a claim
 	The handlers of the RuntimeClasses whose sandboxes have their own network stack. Write
 	shell patterns, separated by commas. An empty value matches no handler. The default is
 	_runsc\*,gvisor\*,kata\*_.
+
+*--without-multus*
+	Multus does not run on the node, so refuse a pod that lacks an interface of its annotation
+	_k8s.v1.cni.cncf.io/networks_. The chart sets this option if _multusAnnotation_ is enabled
+	without _besideMultus_.
 
 *-l*, *--log-level*=_LEVEL_
 	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
@@ -208,8 +219,9 @@ The runtime starts pods without asking nrihookd while nrihookd is not running, o
 *netclaim-statd*(8) for the first time. With containerd 2.2 or CRI-O 1.34 and later, you can
 make pods with a claim wait instead. First enable the runtime's default validator. For
 containerd, set *enable = true* in the section *default_validator* of the NRI plugin. For CRI-O,
-set *nri_enable_default_validator*. Then give each pod with a claim this annotation, which
-contains the name of the driver:
+set *nri_enable_default_validator*. Each pod with a claim also needs the annotation below, which
+contains the name of the driver. From Kubernetes 1.36 on, the chart adds it to pods that ask for
+a network by a limit, by Multus's annotation, or by a template of _templateNamespaces_.
 
 ```
 required-plugins.noderesource.dev: '["networkdriver.cilium.io"]'

@@ -280,6 +280,11 @@ refusal.
 	_ADDRESS_ is a numeric address with a port, _[ADDRESS]:PORT_ for IPv6, or _unix:PATH_.
 	_[::]:PORT_ accepts IPv4 and IPv6, and also works on a kernel without IPv6.
 
+*--multus-pods*
+	Give no node an address that the annotation _k8s.v1.cni.cncf.io/network-status_ of a running pod of
+	Multus lists. That needs the permissions in _k8s/operator/multus-pods.yaml_. The chart adds both while a
+	network has _definitions_. A range with _nodeLocal_ is not divided, so this option does not protect it.
+
 *--names*
 	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see
 	*NAMES*. The options for rollouts and addresses then have no effect.

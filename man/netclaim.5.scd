@@ -144,6 +144,10 @@ _definitions_
 	network. Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses the list if
 	its value _multusAnnotation_ is enabled. The list also turns on _spec.multusAttributes_ for the network.
 
+_replacesResource_
+	The resource of a device plugin, such as _intel.com/sriov\_netdevice_, that the network's pods request beside
+	their annotation of Multus. The chart's admission policy removes that request.
+
 _type_
 	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on an existing bridge of the node,
 	see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; _nic_, a whole NIC; or _infiniband_, an InfiniBand VF with its
@@ -221,7 +225,7 @@ _addressPool_
 	Addresses come from the address pool or the other network with this name. The operator uses the field too: it
 	moves a network's ranges to _addressPools_ to divide them, and writes _addressPool_ in their place.
 
-_parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_
+_parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_, _macSpoofCheck_
 	As in a pool. By default _parameters_ has _podIfName: net%d_ and the network's addresses and VLAN.
 	It also has _interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
 	_passthru_, and for _ipvlan_ with _dhcp_. For _infiniband_ it has _rdma: true_ by default. Writing _driver: vfio-pci_ into _parameters_ also allows that driver.
@@ -374,6 +378,11 @@ _ingress_, _egress_
 
 _antiSpoofing_
 	With _true_, a device sends only from its own MAC and IP addresses, see *Anti-spoofing*.
+
+_macSpoofCheck_
+	With _true_, a device sends only from its own MAC address, but with any IP address. Unlike _antiSpoofing_,
+	which includes this check, it lets a virtual machine behind a bridge in the pod use that MAC address. It has
+	the same requirements and limits.
 
 _attributes_
 	Further attributes of the pool's devices, see *Attributes*.
@@ -985,6 +994,10 @@ _promiscuous_
 _allMulticast_
 	Whether it receives every multicast packet.
 
+_staysDown_
+	With _true_, the interface is down until a program in the pod sets it up. It cannot have addresses, routes,
+	rules, neighbors or a VRF. Only for a macvlan, ipvlan, VLAN interface or port of a bridge.
+
 _addrGenMode_
 	How its link-local IPv6 address is made: _eui64_, _none_, _stable-privacy_, which needs a
 	secret in the form of an IPv6 address as _stable\_secret_ in _interfaceSysctlIPv6_, or
@@ -1044,6 +1057,8 @@ _defaultRoute_
 	How the interface's default route relates to the pod's own default route. With _Fallback_ it has a higher
 	metric. With _Preferred_ it comes first, and is used instead of the pod's own; see *Routing*. With _None_ it is left out. With _Fallback_ and _Preferred_, the
 	_gateway_ of an address pool or plugin becomes the default route if no other default route is given.
+	Of several preferred routes, the pod uses that of the interface that is attached first. For the annotation of
+	Multus that is the last entry.
 
 _sourceRouting_
 	Whether packets from the interface's addresses always leave through this interface, whatever the main table

@@ -375,7 +375,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 *convert* [_FILE_]...
 	Converts the NetworkAttachmentDefinitions in these files into _networks_, see
 	*netclaim*(5). Use the output as values of the chart, or in the _spec_ of a
-	configuration. MultiNetworkPolicies in the files become packet filters. The command
+	configuration. MultiNetworkPolicies in the files become packet filters, and pods and
+	workloads are checked against the result. The command
 	prints YAML, or JSON with *-o json*, and needs neither statd nor a cluster. The file _-_
 	is the standard input. See *CONVERSION*.
 
@@ -611,10 +612,11 @@ _macvlan_, _ipvlan_, _vlan_
 	_master_, _mode_, _mtu_ and _vlanId_, and for macvlan also _mac_. _linkInContainer_ is
 	an _error_.
 
-_bridge_
-	_bridge_ (by default _cni0_), _vlan_ and _mtu_. The bridge must exist on the node. For a
+_bridge_, _cnv-bridge_
+	_macspoofchk_ becomes _macSpoofCheck_, and _disableContainerInterface_ the parameter
+	_interface.staysDown_. The others are _bridge_ (by default _cni0_), _vlan_ and _mtu_. The bridge must exist on the node. For a
 	VLAN, it must have _vlan\_filtering_ turned on. _isGateway_, _isDefaultGateway_,
-	_ipMasq_, _hairpinMode_, _macspoofchk_, _portIsolation_ and _vlanTrunk_ are
+	_ipMasq_, _hairpinMode_, _portIsolation_ and _vlanTrunk_ are
 	_incomplete_. _promiscMode_ gets a _note_.
 
 _host-device_
@@ -652,7 +654,12 @@ another IPAM plugin
 	The plugin's configuration is copied into the network's field _ipam_.
 
 _capabilities_
-	_mac_ is supported. _ips_ is supported with the IPAM plugin _static_.
+	_mac_ is supported. _ips_ is supported with the IPAM plugins _static_, _host-local_ and
+	_whereabouts_.
+
+the annotation _k8s.v1.cni.cncf.io/resourceName_
+	Becomes _replacesResource_ for _sriov_, _host-device_ and a bridge of KubeVirt. For the
+	first two it also becomes _resourceName_, so that containers get the same variables.
 
 _routes_
 	_dst_, _gw_, _priority_, _table_, _scope_, _mtu_ and _advmss_. The default for _gw_ is
@@ -692,6 +699,14 @@ changed name.
 The field _definitions_ of a network lists the network's definitions as _NAMESPACE/NAME_. A
 _NAME_ without a namespace stands for all namespaces. The command writes this form if neither
 the object nor *--namespace* names a namespace, or if the network has more than 64 definitions.
+
+## Pods and workloads
+
+*convert* reads Pods, Deployments, StatefulSets, DaemonSets, ReplicaSets, ReplicationControllers,
+Jobs and CronJobs. It plans each entry of their annotation of Multus with the code of a node. A
+remark is _incomplete_ if the pod would not start, and a _note_ if it would differ. A pod whose
+controller is in the input gets no remark of its own. The command cannot know what a webhook
+adds to a template, so give it the running pods too. It does not check a network's _limits_.
 
 ## Policies
 
@@ -762,8 +777,8 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
   netclaim gives each pod a macvlan in that VLAN.
 - netclaim divides the range of host-local among the nodes, unless you add _nodeLocal: true_. No
   pod gets the address of the gateway or the node, or an address that another host answers for.
-  netclaim may assign the addresses in another order, and does not know which addresses Multus's
-  pods have.
+  netclaim may assign the addresses in another order.
+- A pod with _ips_ in its annotation gets only those addresses. whereabouts adds one of its range.
 - The plugins give their default route priority over the pod's own default route, also if it
   comes from DHCP. In IPv6 the two routes share the traffic. Without sbr, the network therefore
   gets _interface.defaultRoute: Preferred_.

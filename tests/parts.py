@@ -89,7 +89,16 @@ PARTS = {
     ),
     "annotation-oldest": Part(
         "Multus's annotation with the first Kubernetes that has mutating policies",
-        [[suite("annotation-oldest", suites.cluster, version=WITH_POLICIES, select=["-k", OF_ANNOTATION])]],
+        [
+            [
+                suite(
+                    "annotation-oldest",
+                    suites.cluster,
+                    version=WITH_POLICIES,
+                    select=["-k", OF_ANNOTATION],
+                )
+            ]
+        ],
         CLUSTER,
     ),
     "cluster-oldest": Part(

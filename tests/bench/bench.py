@@ -18,6 +18,7 @@ sys.path.insert(0, str(HERE.parent / "lib"))
 sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))
 
+import admission_measures  # noqa: E402
 import answer_measures  # noqa: E402
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
@@ -49,6 +50,7 @@ ALL = {
     "answers": answer_measures.answers,
     "names": names_measures.names,
     "network-status": network_status_measures.network_status,
+    "admission": admission_measures.admission,
     "scale": scale_measures.scale,
 }
 VM_SECONDS = 3600

@@ -26,7 +26,9 @@ def patch_of(pod):
         "/spec/containers/0": order.get("sidecar") and {"name": "proxy", "image": "none"},
         "/spec/schedulerName": order.get("scheduler"),
     }
-    patch = [{"op": "add", "path": path, "value": value} for path, value in changes.items() if value]
+    patch = [
+        {"op": "add", "path": path, "value": value} for path, value in changes.items() if value
+    ]
     return [*patch, {"op": "remove", "path": f"/metadata/annotations/{ORDER}"}]
 
 

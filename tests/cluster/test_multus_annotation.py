@@ -91,11 +91,22 @@ def test_later_entry_has_the_default_route(pods):
     preferred = {"interface": {"defaultRoute": "Preferred"}}
     networks = [
         {"name": name, "definitions": [name], "parameters": preferred | {"routes": [route]}}
-        for name, route in zip("ab", ({"destination": "default", "gateway": f"10.6.{n}.1"} for n in (1, 2)), strict=True)
+        for name, route in zip(
+            "ab",
+            ({"destination": "default", "gateway": f"10.6.{n}.1"} for n in (1, 2)),
+            strict=True,
+        )
     ]
     pods.install(LAN, *networks)
-    a, b = ({"name": name, "interface": name, "ips": [f"10.6.{n}.2/24"]} for n, name in enumerate("ab", 1))
-    for entries, first in [([a, b], "b"), ([b, a], "a"), ([a | {"default-route": ["10.6.1.1"]}, b], "a")]:
+    a, b = (
+        {"name": name, "interface": name, "ips": [f"10.6.{n}.2/24"]}
+        for n, name in enumerate("ab", 1)
+    )
+    for entries, first in [
+        ([a, b], "b"),
+        ([b, a], "a"),
+        ([a | {"default-route": ["10.6.1.1"]}, b], "a"),
+    ]:
         assert way_to(pods.run(entries), "203.0.113.1")[0] == first, entries
 
 
@@ -123,7 +134,11 @@ def test_network_replaces_the_resource_of_a_device_plugin(pods):
 
 def test_other_required_plugins_stay(pods):
     pods.install(LAN)
-    for own, wanted in [("[a, b]", '["networkdriver.cilium.io", a, b]'), (PLUGINS, PLUGINS), ("- a", "- a")]:
+    for own, wanted in [
+        ("[a, b]", '["networkdriver.cilium.io", a, b]'),
+        (PLUGINS, PLUGINS),
+        ("- a", "- a"),
+    ]:
         pod = pods.admit("lan", dry=True, annotations={REQUIRED: own})
         assert pod["metadata"]["annotations"][REQUIRED] == wanted
 

@@ -92,13 +92,27 @@ def test_way_over_and_back(cluster, follow):
         pod["metadata"]["name"] = "x"
         return cluster.api("POST", "/api/v1/namespaces/default/pods?dryRun=All", pod)[0] != 201
 
+    def problem_of(name):
+        rows = cluster.shell("k8s/kubectl-netclaim pods").splitlines()
+        return next((row for row in rows if row.startswith(f"{name} ")), "")
+
     assert not answers()
+    left = template("left", "lan") | {"apiVersion": "v1", "kind": "Pod"}
+    left["metadata"] |= {"name": "left", "namespace": "default"}
+    cluster.create(left)
+    lan_pods.wait_running(cluster, "left")
     follow("Convert the definitions", "Run beside Multus")
+    assert "served by Multus" in problem_of("left")
     assert answers() and MAC in cluster.run("ip", "neighbor", "show", ADDRESS)
     assert not refuses_unknown()
 
     follow("Remove Multus")
     wait_for(refuses_unknown, SECONDS, "the policy without Multus")
+    wait_for(
+        lambda: "it lacks an interface" in problem_of("left"), SECONDS, lambda: problem_of("left")
+    )
+    command = "kubectl run x --image=busybox --annotations=v1.multus-cni.io/default-network=lan"
+    assert "Warning" in cluster.shell(f"{command} --dry-run=server 2>&1")
     default, own = run_job(cluster)
     assert default["default"] and (own["name"], own["interface"]) == ("default/lan", "public")
     assert own["ips"][0].startswith("192.168.1.2") and answers()

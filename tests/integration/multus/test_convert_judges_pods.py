@@ -16,7 +16,9 @@ DEFINITIONS = [
     definition({"type": "macvlan", "master": "eth1", "ipam": STATIC}, "static"),
     definition({"type": "ipvlan", "master": "eth2"}, "shared"),
 ]
-VFS = definition({"type": "sriov"}, "vfs", annotations={"k8s.v1.cni.cncf.io/resourceName": RESOURCE})
+VFS = definition(
+    {"type": "sriov"}, "vfs", annotations={"k8s.v1.cni.cncf.io/resourceName": RESOURCE}
+)
 MAC = "02:00:00:00:00:53"
 
 
