@@ -15,6 +15,7 @@ static const char *const kept[] = {
 	"interface.vrf",
 	"interface.sourceRoutingOnly",
 	"interface.disableEbpfPrograms",
+	"interface.staysDown",
 	"interfaceSysctlIPv6.disable_ipv6",
 	"interfaceSysctlIPv6.stable_secret",
 };

@@ -276,6 +276,8 @@ void link_change_done(struct goal *g, struct allocation *a)
 	if (row.change->paths.n + row.change->sysctls.n == 0) {
 		rec_fini(&rec_link_change, row.change);
 		free(take_ptr(row.change));
+		if (had_problem) /* the pauses of the failed tries must not delay the comparison below */
+			g->retry.attempts = 0;
 	}
 	(void)allocation_put(g, a, &row);
 	if (had_problem) /* compare again, to clear the problem or report the next one */

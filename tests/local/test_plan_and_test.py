@@ -221,6 +221,9 @@ def test_change_that_breaks_a_network(cluster, upgrade):
     assert status == 4 and "ClusterConfig netclaim is stopped" in printed and "1/2" in printed
     assert "True" not in cluster.kubectl("get", "ndcc", "--no-headers")
     lan_pods.check(cluster, *cluster.pods_of("peer"))
+    upgrade(LAN)
+    cluster.shell(HELM_TEST)
+    wait_for(lambda: plugin(cluster, "summary")[0] == 0, 3, "the end of the pods' problems")
 
 
 def test_status_and_report(cluster):
