@@ -82,6 +82,22 @@ static char *why_not_started(const json_t *pod, const json_t *events, uint64_t w
 		event ? ": " : "", event ? event : "");
 }
 
+/* A kubelet may ask for a new pod's claim before the API server knows that this node may read it. Its next try comes a
+ * minute later, or when the pod changes. */
+static void wake_kubelet(struct own_pod *own, const json_t *pod, const json_t *events)
+{
+	static const char *const reasons[] = {"FailedPrepareDynamicResources", NULL};
+	const char *event = find_event(events, pod, reasons);
+	cleanup_buf struct buf reply = BUF_INIT;
+	struct err ignored;
+
+	if (own->was_touched || !event || !strstr(event, "no relationship found"))
+		return;
+	own->was_touched = true;
+	relay_send("touch %u", own->number);
+	(void)relay_receive(&reply, &ignored);
+}
+
 /* Returns the number of pods that may still start. */
 static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waited_ms)
 {
@@ -105,7 +121,10 @@ static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waite
 		if (!pods[i]->runs)
 			pods[i]->failure = found ? why_not_started(pod, events, waited_ms)
 						 : xstrdup(err.message);
-		n_open += !pods[i]->runs && !pods[i]->failure;
+		if (pods[i]->runs || pods[i]->failure)
+			continue;
+		wake_kubelet(pods[i], pod, events);
+		n_open++;
 	}
 	return n_open;
 }

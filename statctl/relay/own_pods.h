@@ -17,6 +17,7 @@ struct own_pod {
 	/* private */
 	unsigned number;
 	bool runs;
+	bool was_touched; /* to make its kubelet try again */
 };
 
 /* Creates the pods, and waits until each runs or has failed. */
