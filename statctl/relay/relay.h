@@ -19,6 +19,7 @@
  *	test-pod NUMBER NODE CLASS creates a pod with a claim of this DeviceClass
  *	pods, events               lists these pods, and the warnings of their namespace
  *	ask NUMBER JSON            `statctl agent` in one of them
+ *	touch NUMBER               annotates one of them, so that its kubelet tries again
  *	clean                      deletes them and their claims
  */
 

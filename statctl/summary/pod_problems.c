@@ -179,7 +179,7 @@ static bool is_slow(const json_t *pod)
 	       wall_ms() / 1000 - timegm(&created) >= SLOW_S;
 }
 
-/* A pod whose sandbox is ready waits for something else, such as its image. */
+/* A pod whose sandbox is ready waits for something else, such as its image, unless its containers are refused. */
 static void judge_pending(struct pod_problems *p, const json_t *pod)
 {
 	const json_t *spec = json_object_get(pod, "spec"),
@@ -190,6 +190,9 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 		text_at(find_condition(status, "PodReadyToStartContainers"), "status"), "True");
 	cleanup_free char *name = full_name(pod, object_name(pod));
 
+	if (str_equal(text_at(event, "reason"), "AttachFailed") &&
+		(!has_sandbox || !json_object_get(p->served, name)))
+		add_problem(p, name, text_at(event, "reason"), text_at(event, "message"));
 	if (!names_network(p, json_object_get(spec, "containers")) &&
 		!names_network(p, json_object_get(spec, "initContainers")) &&
 		!names_claim(p, pod, json_object_get(spec, "resourceClaims")) &&

@@ -494,6 +494,7 @@ static const char network_examples[] =
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
 	" 'definitions': [['default/lan'], {}], 'mtu': [9000, {}],"
+	" 'macSpoofCheck': [true, {}],"
 	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
 	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";
 
@@ -516,6 +517,8 @@ START_TEST(each_field_of_a_network_has_an_effect)
 	const json_t *example = json_object_get(examples, name);
 
 	if (str_equal(name, "nodeSelector")) /* the operator applies it, and a node refuses it */
+		return;
+	if (str_equal(name, "replacesResource")) /* only the chart reads it */
 		return;
 	ck_assert_msg(example, "network_examples has no %s", name);
 	(void)json_object_update(network, json_array_get(example, 1));
