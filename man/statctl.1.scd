@@ -828,7 +828,7 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
 *3*
 	From *status*: the node is not ready. The status is also 3 if the node has no
 	configuration, and *--wait* was given without *--or-unconfigured*. From *convert*: every
-	definition was converted, but a network or a policy is incomplete.
+	definition was converted, but a network or a policy is incomplete, or a pod cannot move yet.
 
 *4*
 	From *status*: the node is degraded. From *diagnose*, *plan*, *test* and *summary*: the command

@@ -3,5 +3,5 @@
 
 #include "netnsd/inquiry.h"
 
-/* Counts the interfaces that other programs have given a pod. It has no context, and its result is a struct netns_count. */
+/* Counts the interfaces that other programs have given a pod. ctx is unused, and the result is a struct netns_count. */
 inquiry_job link_count;

@@ -202,8 +202,8 @@ struct learnt {
 	char *address_space;    /* of its address pool; NULL: the default one */
 	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
 	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
-	/* Of its entry in the pod's annotation, if that has several. The link with the highest rank has the default route,
-	 * as with Multus: that of an entry with default-route, or else the last one. */
+	/* Orders the links of a Multus annotation with several entries. The link with the highest rank gets the default
+	 * route, as with Multus: that of the entry with the key default-route, or else that of the last entry. */
 	struct rec_int rank;
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
@@ -303,7 +303,7 @@ bool config_refuses_routes(const struct device_config *config);
 
 /* config->learnt, which is created if there is none. */
 struct learnt *config_learnt(struct device_config *config);
-const struct learnt *learnt_of(const struct device_config *config); /* never NULL; config may be */
+const struct learnt *learnt_of(const struct device_config *config); /* accepts NULL, and never returns it */
 /* ORIGIN_STATIC removes the entry of the address. */
 void config_set_origin(struct device_config *config, const struct rec_ip *address, enum address_origin origin);
 

@@ -81,7 +81,7 @@ struct pod_attach {
 	const char *
 		networks; /* Multus's annotation, if nobody but netclaim serves it; else NULL */
 	struct rec_bool
-		is_older; /* than this nrihookd, so Multus may have served the sandbox */
+		is_older; /* the sandbox has started before nrihookd did, so Multus may have served it */
 };
 struct pod_attach_result {
 	struct rec_int devices; /* that are in the sandbox now */

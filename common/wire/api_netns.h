@@ -36,7 +36,7 @@ struct netns_filter {
 	struct rec_int
 		unbridged; /* index of a link that must carry no frames of a bridge; 0: none; unset: no change */
 	const char *
-		guest_mac; /* that link does carry frames from this MAC address, and all to it; or NULL */
+		guest_mac; /* unless NULL, that link only refuses to send bridged frames from other MAC addresses */
 };
 struct netns_guard {
 	const char *if_name; /* of a bond it includes the members */
@@ -45,7 +45,7 @@ struct netns_guard {
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
 	const char *only_mac;     /* anti_spoofing checks only this source; or NULL */
-	struct rec_int unbridged; /* both as above */
+	struct rec_int unbridged; /* this and guest_mac are as in struct netns_filter */
 	const char *guest_mac;
 };
 struct netns_drops {

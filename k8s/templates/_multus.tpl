@@ -40,8 +40,9 @@ ends with one entry more than is allowed, so a long annotation costs no more tha
 
 {{- /*
 Removes the resources that networks replace. Without Multus, it also removes the limits that a webhook has made stale by
-replacing the annotation. Beside Multus such a webhook has not seen the renamed annotation, and may have meant to add to
-it. So those limits stay, and the node refuses the pod.
+replacing the annotation. Beside Multus the annotation has been renamed before the webhook runs. A webhook that appends an
+entry then seems to replace all entries, and removing their limits would silently drop networks. So those limits stay,
+and the node refuses the pod.
 */}}
 {{- define "netclaim.removeLimits" -}}
 ["containers", "initContainers"].map(list, dyn(object.spec)[?list].orValue([]).transformList(i, c,
@@ -55,7 +56,8 @@ it. So those limits stay, and the node refuses the pod.
     path: "/spec/" + list + "/" + string(i) + "/resources/" + kind + "/" + jsonpatch.escapeKey(name)})).flatten()).flatten()).flatten()
 {{- end }}
 
-{{- /* Multus attaches nothing to a pod without its annotation. Without Multus, the copy of such a pod gets the name back. */}}
+{{- /* Beside Multus, renames the annotation so that Multus ignores the pod. Without Multus, undoes that for a pod that is
+created from the manifest of an older one. */}}
 {{- define "netclaim.moveAnnotation" -}}
 {{- $from := ternary .key .taken (not (empty .beside)) -}}
 {{- $to := ternary .taken .key (not (empty .beside)) -}}

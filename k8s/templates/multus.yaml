@@ -79,8 +79,8 @@ spec:
   failurePolicy: Fail
   reinvocationPolicy: IfNeeded
   {{- /*
-  Webhooks run after all policies, and the server repeats only a policy that has run before them. So this one has no
-  matchConditions, and its result must be right for a pod that it has changed already. It has one mutation, because each
+  A webhook may add the annotation, and webhooks run after all policies. The server then runs a policy again, but only if
+  its matchConditions held the first time. So this policy has none, and its result must be right for a pod that it has changed already. It has one mutation, because each
   further one would compute the variables again, from a pod that is half changed.
   */}}
   matchConstraints:

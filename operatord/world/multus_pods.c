@@ -4,7 +4,7 @@
 #include "common/kube/objects/multus_selection.h"
 #include "common/record/json_member.h"
 
-/* A tenant can write the annotation of its own pods. */
+/* A tenant can write any addresses into the annotation of its pods, so these limit what one pod can block. */
 #define MAX_ADDRESSES    32
 #define MAX_STATUS_BYTES 65536
 
@@ -19,7 +19,7 @@ static const struct json_mask_member members_of_pod[] = {
 const struct json_mask multus_pods_mask = {
 	.members = members_of_pod, .n_members = ARRAY_SIZE(members_of_pod), .allows_nul = true};
 
-/* Then netclaim has written the annotation, and knows these addresses from the nodes. */
+/* netclaim's own pods have the annotation too, but their addresses must stay in their nodes' parts. */
 static bool is_of_netclaim(const json_t *pod)
 {
 	JSON_FOR_EACH (container, json_at(pod, "spec", "containers"))

@@ -13,7 +13,7 @@
 
 struct multus_pods {
 	json_t *by_uid;   /* the pod's addresses as texts; only pods that have some */
-	json_t *unlisted; /* the keys that the running list has not had yet */
+	json_t *unlisted; /* during a new list of all pods: the UIDs that it has not named yet */
 	bool is_watched;
 	bool has_changed; /* since multus_pods_add_addresses() */
 };

@@ -164,7 +164,7 @@ static int summarize(const struct converter *all)
 			policies[REMARK_ERROR]);
 	if (all->workloads.n > 0)
 		cli_print_error(
-			"statctl: pods and workloads with an annotation of Multus: %zu move unchanged, %zu differ, %zu cannot move yet",
+			"statctl: pods and workloads with an annotation of Multus: %zu move unchanged, %zu move with a difference, %zu cannot move yet",
 			all->n_unchanged, all->n_differing, all->n_stopped);
 	if (counts[REMARK_ERROR] + policies[REMARK_ERROR] > 0 || all->has_bad_file)
 		return EXIT_FAILURE;

@@ -265,7 +265,7 @@ static void judge_entry(struct workload *w, const struct section *s,
 	alone = format_entry(entry, p->if_name);
 	if (!p->network)
 		section_remark(s, MULTUS_NETWORKS, REMARK_INCOMPLETE,
-			"no network was made of %.320s, so the pod stays with Multus, and would not start without it",
+			"the definition %.320s is not in the input or has an error, so the pod stays with Multus, and would not start without it",
 			name);
 	else if (annotation_check_keys(entries, entry, &warnings, &err) < 0)
 		section_remark(s, MULTUS_NETWORKS, REMARK_INCOMPLETE,

@@ -246,7 +246,9 @@ static void print_network(const json_t *network)
 	print_pods(network, "changing", TINT_NONE, "get the change");
 	print_pods(network, "keepingOldSettings", TINT_NONE, keeping);
 	print_pods(network, "notStartingAgain", TINT_NONE,
-		"keep running, but not start again on the same node");
+		count_at(network, "nodes", "offering") > 0
+			? "keep running, but not start again on the same node"
+			: "keep running, but not start again");
 }
 
 static void print_requirements(const json_t *requirements)
@@ -282,7 +284,7 @@ bool plan_report_print(json_t *report, enum output_format format)
 		output_line(TINT_BAD, "This configuration has problems. Nothing was changed.");
 	else
 		output_line(TINT_GOOD,
-			"No problem was found%s. Nothing was changed. After the change, the command 'test' checks the wire.",
+			"No problem was found%s. Nothing was changed. After the change, run the command 'test', which sends real packets.",
 			str_equal(result, RESULT_GOOD) ? ""
 						       : ", but some checks were not made");
 	json_decref(report);

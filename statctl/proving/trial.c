@@ -106,7 +106,7 @@ json_t *trial_choose_peer(struct trial *all, size_t n, size_t at)
 
 		if (!str_equal(other->network, own->network) || !other->routers)
 			continue;
-		own->why_no_peer = "no other pod of the test has an address in its subnet";
+		own->why_no_peer = "the test has no two pods with addresses in one subnet";
 		if (json_array_size(addresses) > 0) {
 			own->peer = other;
 			return json_pack("{sO}", "peers", addresses);

@@ -4,11 +4,14 @@
 #include <time.h>
 
 #include "common/kube/objects/node_config.h"
+#include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "common/record/multus_keys.h"
 #include "statctl/relay/relay.h"
 
-#define MAX_LISTED 100
-#define SLOW_S     60 /* a pod that has been Pending for so long has a problem */
+#define MAX_LISTED  100
+#define MAX_REFUSED 16 /* each costs a request */
+#define SLOW_S      60 /* a pod that has been Pending for so long has a problem */
 
 JSON_MASK(owner_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
 	{"creationTimestamp", NULL});
@@ -126,6 +129,40 @@ void pod_problems_add_event(void *ctx, const json_t *event)
 			json_shared(event));
 }
 
+static bool is_about_annotation(const json_t *event)
+{
+	return str_equal(text_at(event, "reason"), "AttachFailed") &&
+	       strstr(text_at(event, "message"), MULTUS_NETWORKS);
+}
+
+/* An Event outlives its pod, so only the pod shows whether it still counts. */
+void pod_problems_read_refused(struct pod_problems *p)
+{
+	struct relay_list lists[MAX_REFUSED];
+	cleanup_strlist struct strlist paths = {0};
+
+	JSON_FOR_EACH_MEMBER (uid, event, p->events) {
+		const json_t *pod = json_object_get(event, "involvedObject");
+		struct err err;
+
+		if (!is_about_annotation(event) || paths.n == MAX_REFUSED ||
+			check_dns_label(text_at(pod, "namespace"), &err) < 0 ||
+			check_dns_subdomain(text_at(pod, "name"), &err) < 0)
+			continue;
+		strlist_printf(&paths,
+			"/api/v1/pods?fieldSelector=status.phase=Running,metadata.namespace=%s,metadata.name=%s",
+			text_at(pod, "namespace"), text_at(pod, "name"));
+		lists[paths.n - 1] = (struct relay_list){.path = paths.v[paths.n - 1],
+			.mask = &pending_mask,
+			.each = pod_problems_add_pending,
+			.ctx = p};
+	}
+	if (paths.n > 0)
+		relay_read_lists(lists, paths.n);
+	for (size_t i = 0; i < paths.n; i++)
+		json_decref(lists[i].items);
+}
+
 static bool names_network(const struct pod_problems *p, const json_t *containers)
 {
 	JSON_FOR_EACH (container, containers)
@@ -190,8 +227,7 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 		text_at(find_condition(status, "PodReadyToStartContainers"), "status"), "True");
 	cleanup_free char *name = full_name(pod, object_name(pod));
 
-	if (str_equal(text_at(event, "reason"), "AttachFailed") &&
-		(!has_sandbox || !json_object_get(p->served, name)))
+	if (is_about_annotation(event))
 		add_problem(p, name, text_at(event, "reason"), text_at(event, "message"));
 	if (!names_network(p, json_object_get(spec, "containers")) &&
 		!names_network(p, json_object_get(spec, "initContainers")) &&

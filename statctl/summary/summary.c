@@ -19,6 +19,7 @@ enum {
 	OF_CLUSTER_CONFIGS,
 	OF_CLAIMS,
 	OF_PENDING,
+	OF_REFUSALS,
 	N_FIRST_LISTS,
 	OF_DAEMON_PODS = N_FIRST_LISTS,
 	OF_NODE_CONFIGS,
@@ -254,6 +255,7 @@ json_t *summary_make(const char *driver_name)
 	json_auto_t *unready = json_array();
 	cleanup_free char *events =
 		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
+	cleanup_free char *refusals = xasprintf("%s,reason=AttachFailed", events);
 	struct pod_problems pods;
 	struct relay_list lists[N_SUMMARY_LISTS] = {
 		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},
@@ -267,6 +269,10 @@ json_t *summary_make(const char *driver_name)
 		[OF_PENDING] = {.path = "/api/v1/pods?fieldSelector=status.phase=Pending",
 			.mask = pod_problems_pod_mask,
 			.each = pod_problems_add_pending,
+			.ctx = &pods},
+		[OF_REFUSALS] = {.path = refusals,
+			.mask = pod_problems_event_mask,
+			.each = pod_problems_add_event,
 			.ctx = &pods},
 		[OF_DAEMON_PODS] = {.path = NULL,
 			.mask = &readiness_mask,
@@ -290,6 +296,7 @@ json_t *summary_make(const char *driver_name)
 					      : NULL;
 	lists[OF_EVENTS].path = json_array_size(pods.pending) > 0 ? events : NULL;
 	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
+	pod_problems_read_refused(&pods);
 	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
 		judge_daemons(&lists[OF_DAEMON_SETS], unready), "rollouts", "networks", "pods",
 		pod_problems_end(&pods));

@@ -14,7 +14,8 @@ struct counting {
 	struct strlist unserved; /* the entries, as NAMESPACE/NAME */
 };
 
-/* A name that was numbered for a limit or a claim only happens to be that of an entry. */
+/* A device of the annotation has its name from the entry. A device whose name comes from a pattern, as net1 from net%d,
+ * belongs to another request of the pod, and does not count. */
 static bool has_link_for(const struct statd *s, const char *pod_uid, const char *if_name)
 {
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod_uid)
@@ -33,7 +34,7 @@ static size_t count_devices_without_link(const struct statd *s, const char *pod_
 	return n;
 }
 
-/* Multus has given the pod no interface for such a definition either. */
+/* A device for DPDK has no interface, also when Multus has served the pod, so none is expected for it. */
 static bool is_for_user_space(const struct statd *s, const char *full_name, const char *name)
 {
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks)
@@ -99,8 +100,8 @@ static void on_counted(
 	} else {
 		(void)err_set(&err, ERR_INVALID,
 			"the annotation " MULTUS_NETWORKS
-			" names %.160s, but the pod has no claim for that, and lacks the interface. "
-			"Delete the pod, so that it gets the claim when it is created again. A static pod, or a pod of another scheduler, cannot use this annotation.",
+			" names %.130s, but the pod has no claim for that, and lacks the interface. "
+			"Check that a network lists each of these in its definitions, and delete the pod: a new pod gets the claim. A static pod, or a pod of another scheduler, cannot use this annotation.",
 			names);
 		refuse_sandbox(c->s, c->call, &c->pod, &err);
 	}

@@ -9,7 +9,7 @@
 
 /* --- the text --------------------------------------------------------------------------- */
 
-/* Multus refuses that, too. */
+/* Multus also refuses two default gateways of one family. */
 static int check_default_routes(const struct selections *all, struct err *err)
 {
 	size_t n_v4 = 0, n_v6 = 0;

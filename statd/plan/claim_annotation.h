@@ -9,10 +9,10 @@
 
 #include "statd/claims/claim_internal.h"
 
-/* These two check what can be known without a claim, for `statctl convert` too. The first fills *ret. The second
- * warns of a key that nobody reads. */
+/* Parses the annotation, and checks what concerns all its entries. */
 int annotation_parse(
 	const char *text, const char *namespace, struct selections *ret, struct err *err);
+/* Fails for a key of the entry that only Multus supports, and adds a warning for an unknown key. */
 int annotation_check_keys(const struct selections *all, const struct selection *entry,
 	struct strlist *warnings, struct err *err);
 

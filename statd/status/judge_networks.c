@@ -61,8 +61,17 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 			return xstrdup(lack->cause ? lack->cause : lack->message);
 	reason = empty_pool_reason(
 		s, LIST_FIND(&s->config.spec.pools.pools, name, network->name));
-	return reason ? reason
-		      : xstrdup("its devices are withheld; 'statctl devices' says why");
+	if (reason)
+		return reason;
+	TABLE_FOR_EACH (at, s->tables.devices) {
+		const struct device_row *row = device_row_of(at);
+		const struct pool *pool = pool_resolve(&s->config.spec.pools,
+			manager_type_parse(row->manager), row->device, NULL);
+
+		if (row->note && pool && str_equal(pool->name, network->name))
+			return xasprintf("%s is not offered: %s", row->name, row->note);
+	}
+	return xstrdup("netclaim has just found its devices, and is about to offer them");
 }
 
 /* A fixed key keeps the hash stable across restarts. */

@@ -311,8 +311,9 @@ static char *describe_conflict(const struct inspection *k, const struct alloc_ro
 	return xasprintf(
 		"the host %.*s also has its address %s: give that host another address, or %sdelete the pod",
 		TAKEN_MAC_SIZE - 1, k->rivals.v[0].value, k->rivals.v[0].key,
-		row->leased ? "take this one out of the DHCP server's range and "
-			    : "exclude this one from the network and ");
+		row->leased
+			? "take this one out of the DHCP server's range and "
+			: "exclude this one from the network (or choose another, if it is static) and ");
 }
 
 static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)

@@ -111,6 +111,7 @@ def test_way_over_and_back(cluster, follow):
     wait_for(
         lambda: "it lacks an interface" in problem_of("left"), SECONDS, lambda: problem_of("left")
     )
+    assert "default/left: AttachFailed" in cluster.shell("k8s/kubectl-netclaim summary || true")
     command = "kubectl run x --image=busybox --annotations=v1.multus-cni.io/default-network=lan"
     assert "Warning" in cluster.shell(f"{command} --dry-run=server 2>&1")
     default, own = run_job(cluster)

@@ -57,7 +57,7 @@ def test_moves_unchanged(subject):
 @pytest.mark.parametrize(
     "subject, cause",
     [
-        (pod("lan, ovs"), "no network was made of default/ovs"),
+        (pod("lan, ovs"), "default/ovs is not in the input"),
         (pod("[{"), "broken"),
         (pod(",".join(["lan"] * 33)), "more than 32"),
         (pod("lan@a, lan@a"), 'the name "a"'),

@@ -9,7 +9,7 @@ import netclaim as nc
 pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
 
 KEY = "k8s.v1.cni.cncf.io/networks"
-REFUSAL = "names .*/lan.*Delete the pod"
+REFUSAL = "names .*/lan.*delete the pod"
 
 
 @pytest.fixture
