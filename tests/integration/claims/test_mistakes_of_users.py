@@ -88,7 +88,7 @@ def test_name_that_multus_has_taken(node):
     use = Use(node, "lan-0", {"podIfName": "net1"})
     use.pod = node.world.pod()
     use.pod.ip("link add net1 type bridge")
-    assert ". Create the pod again. " in refusal(use)
+    assert ". Delete the pod. " in refusal(use)
 
 
 @pytest.mark.parametrize(
