@@ -1520,6 +1520,7 @@ functions* (such as the VLAN) and *Bonds*, and these parameters:
 - _interface.vrf_
 - _interface.sourceRoutingOnly_
 - _interface.disableEbpfPrograms_
+- _interface.staysDown_
 - _interfaceSysctlIPv6.disable\_ipv6_
 - _interfaceSysctlIPv6.stable\_secret_
 

@@ -191,11 +191,11 @@ INCOMPLETE_CASES = [
         ["capabilities.portMappings"],
     ),
     (
-        with_ipam("host-local", subnet=SUBNET) | {"capabilities": {"ips": True}},
+        with_ipam("dhcp") | {"capabilities": {"ips": True}},
         ["capabilities.ips"],
     ),
     (BRIDGE | {"isGateway": True, "ipMasq": True}, ["isGateway", "ipMasq"]),
-    (BRIDGE | {"hairpinMode": True, "macspoofchk": True}, ["macspoofchk", "hairpinMode"]),
+    (BRIDGE | {"hairpinMode": True, "macspoofchk": True}, ["hairpinMode"]),
     (BRIDGE | {"vlanTrunk": [{"id": 5}]}, ["vlanTrunk"]),
     (chain({"type": "rdma"}), ["plugins[1]"]),
     (
@@ -387,7 +387,8 @@ def test_sriov_is_refused_until_it_has_a_parent():
     port = {"qos": 3, "vlanProto": "802.1ad", "trust": True, "spoofChk": False}
     port |= {"linkState": "enable", "minTxRate": 0, "maxTxRate": 100}
     filled_in = network | {"parent": "eth0"}
-    assert filled_in == LAN | {"type": "sriov", "vlan": 20, "parameters": {"vf": port}}
+    resource = dict.fromkeys(("replacesResource", "resourceName"), "intel.com/sriov")
+    assert filled_in == LAN | resource | {"type": "sriov", "vlan": 20, "parameters": {"vf": port}}
     assert done.status == INCOMPLETE
     assert "the physical function of intel.com/sriov" in done.errors
     assert "networks[0].parent" in check([network]).stderr
@@ -476,13 +477,13 @@ def test_text_stays_text(text):
 def test_files(tmp_path):
     path = tmp_path / "lan.yaml"
     path.write_text(
-        "kind: Pod\n---\napiVersion: k8s.cni.cncf.io/v1\nkind: NetworkAttachmentDefinition\n"
+        "kind: Secret\n---\napiVersion: k8s.cni.cncf.io/v1\nkind: NetworkAttachmentDefinition\n"
         "metadata:\n  name: lan\n  uid: x\n  labels: {a: b}\n"
         'spec:\n  config: |\n    {"type": "macvlan", "master": "eth0",\n     "hairpin": true}\n'
     )
     done = statctl("convert", "-o", "json", path)
     assert (done.returncode, json.loads(done.stdout)) == (INCOMPLETE, {"networks": [LAN]})
-    assert f'{path}:1: note: the kind "Pod"' in done.stderr
+    assert f'{path}:1: note: the kind "Secret"' in done.stderr
     assert f"{path}:8: note: default/lan: metadata.labels: " in done.stderr
     assert f"{path}:10: incomplete: default/lan: spec.config.hairpin: " in done.stderr
     assert statctl("convert", path, tmp_path / "missing").returncode == FAILED
