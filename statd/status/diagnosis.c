@@ -123,7 +123,7 @@ static void read_next_namespace(struct statd *s)
 			s->stopping ? NULL
 				    : table_get(s->tables.allocations, s->diagnoses->key);
 
-		if (!row_can_be_inspected(s, row)) {
+		if (!row || !row_can_be_inspected(s, row)) {
 			end_first_diagnosis(s, "the pod or statd is ending");
 		} else if (now_ms() - s->diagnoses->began_ms > LAST_READING_MS) {
 			end_first_diagnosis(

@@ -46,6 +46,7 @@ ALL = {
     "release": release_measures.release,
     "running": pod_measures.running,
     "commands": command_measures.commands,
+    "examples": command_measures.examples,
     "filters": filter_measures.filters,
     "answers": answer_measures.answers,
     "names": names_measures.names,

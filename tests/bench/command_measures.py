@@ -10,6 +10,10 @@ import sys
 import time
 
 import pod_measures  # isort: skip, it extends the path
+import netclaim as nc
+from children_measures import PARENT, ip
+from lost_measures import DAMPER_SECONDS, cost
+from node import Node, daemons_with
 from procs import wait_for
 from report import median
 
@@ -33,6 +37,32 @@ def commands(report, chosen):
     ]
     columns = ["s", "median", "max", "beside", "median", "ratio", "goal"]
     report.table("commands", "The commands of kubectl netclaim", columns, rows)
+
+
+def examples(report, chosen):
+    """A node tries an example pod of each network, and of no pool in the long form."""
+    ifaces = [{"parentIfName": PARENT, "count": 64 * len(NETWORKS)}]
+    pools = [{"name": "lan", "filter": {"deviceManagers": ["macvlan"]}}]
+    networks = [network | {"parent": PARENT} for network in NETWORKS]
+    configurations = {
+        "a pool of the long form": nc.config(
+            {"macvlan": {"enabled": True, "ifaces": ifaces}}, pools
+        ),
+        "three networks": nc.config({}, []) | {"spec": {"networks": networks}},
+    }
+    ip(f"link add {PARENT} up type veth peer name wire")
+    ip("link set wire up")
+    rows = []
+    for name, configuration in configurations.items():
+        with Node(directory=chosen.dir) as node:
+            node.configure(configuration)
+            node.daemon_names = daemons_with("dmgr-macvlan")
+            node.start()
+            time.sleep(0 if chosen.smoke else 2 * DAMPER_SECONDS + 10)
+            rows.append(cost(node, name, lambda: time.sleep(chosen.idle)))
+    report.table(
+        "examples", "All daemons of an idle node", ["", "wake-ups/s", "CPU %", "more KiB"], rows
+    )
 
 
 def seconds_of(cluster, *argv):

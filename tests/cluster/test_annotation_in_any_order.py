@@ -58,7 +58,7 @@ def random_pod(rng, node):
 
 
 def start(pods, pod):
-    """Returns the networks of the pod's interfaces in two sandboxes. Other schedulers make no claim."""
+    """Returns the pod's networks in each of two sandboxes. Other schedulers make no claim."""
     claim = None
     try:
         if has_limits(pod) and pod["spec"]["schedulerName"] == "default-scheduler":

@@ -87,7 +87,7 @@ def test_default_route_stays_when_the_network_changes(pods, entry):
 
 
 def test_later_entry_has_the_default_route(pods):
-    """Each CNI plugin puts its default route first, and Multus then applies the key default-route."""
+    """Each CNI plugin puts its default route first, and Multus then applies default-route."""
     preferred = {"interface": {"defaultRoute": "Preferred"}}
     networks = [
         {"name": name, "definitions": [name], "parameters": preferred | {"routes": [route]}}
