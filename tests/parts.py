@@ -87,12 +87,12 @@ PARTS = {
         [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
         CLUSTER,
     ),
-    "annotation-oldest": Part(
+    "annotation": Part(
         "Multus's annotation with the first Kubernetes that has mutating policies",
         [
             [
                 suite(
-                    "annotation-oldest",
+                    "annotation",
                     suites.cluster,
                     version=WITH_POLICIES,
                     select=["-k", OF_ANNOTATION],
