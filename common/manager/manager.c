@@ -25,6 +25,7 @@
 
 #include "common/base/hash.h"
 #include "common/base/log.h"
+#include "common/manager/inventory/damper.h"
 #include "common/manager/inventory/device_list.h"
 #include "common/netdev/netlink/netns.h"
 #include "common/wire/statd_client.h"
@@ -404,6 +405,8 @@ static int on_hello(void *ctx, const void *result, struct err *err)
 
 	m->host->records = hello->records.v;
 	m->host->plans = m->host->nl.is_read_only = hello->plans.v;
+	if (hello->plans.v)
+		dampers_ignore_boot();
 	free(m->host->record);
 	m->host->record = packed_copy(hello->record);
 	/* 1: what follows may fail */

@@ -10,6 +10,13 @@
 #define FORGET_MS 300000
 #define BOOT_MS	  300000 /* until then a node may be starting: now_ms() counts from its boot */
 
+static bool ignores_boot;
+
+void dampers_ignore_boot(void)
+{
+	ignores_boot = true;
+}
+
 static void see(struct damper *d, bool is_failing, uint64_t now)
 {
 	if (d->is_failing == is_failing)
@@ -45,7 +52,7 @@ bool damper_event(struct damper *d, bool is_good, uint64_t now)
 bool damper_look(struct damper *d, bool is_good, uint64_t now)
 {
 	see(d, !is_good, now);
-	if (!d->is_known && !is_good && now >= BOOT_MS)
+	if (!d->is_known && !is_good && (ignores_boot || now >= BOOT_MS))
 		d->since_ms = now - GRACE_MS;
 	decide(d, now);
 	d->is_known = true;

@@ -24,6 +24,9 @@ struct damper {
 	uint64_t since_ms; /* now_ms() when is_failing changed */
 };
 
+/* For a process that looks only once, as for `statctl plan`: a fault counts at once also just after a boot. */
+void dampers_ignore_boot(void);
+
 /* The kernel has reported a state. Returns whether the inventory must be made anew. */
 bool damper_event(struct damper *d, bool is_good, uint64_t now);
 /* The inventory is being made. Returns whether it must be made again a little later. */

@@ -258,10 +258,11 @@ def test_pod_starts_if_and_only_if_the_plan_accepts_its_network(node, seed):
     planned = node.planned(*networks)
     node.start(*networks)
     for network in networks:
-        name, done = network["name"], node.start_pod(network["name"])
+        name = network["name"]
+        if planned[name]["result"] == "bad":  # after a boot, a node first waits for a carrier
+            node.wait_unavailable(name)
+        done = node.start_pod(name)
         said = f"{network}\nplan: {planned[name]['nodes']}\npod: {done.stderr}"
         assert planned[name]["result"] == ("bad" if done.returncode else "good"), said
-        if done.returncode:
-            node.wait_unavailable(name)
-        else:
+        if not done.returncode:
             assert node.why_unavailable(name) is None, said
