@@ -119,7 +119,7 @@ static enum report judge_applied(const json_t *object, const char *before)
 	return REPORT_PENDING;
 }
 
-/* A manager that restarts, as during an update, offers no network for a moment. */
+/* A node whose daemons restart, as during an update, offers no network for a moment. */
 static bool waits_for_daemon(const json_t *status)
 {
 	const json_t *applied = find_condition(status, "Applied"),
@@ -127,6 +127,7 @@ static bool waits_for_daemon(const json_t *status)
 
 	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) ||
 	       json_find_by(lacks, "code", LACK_NOT_CONNECTED) ||
+	       json_find_by(lacks, "code", LACK_NOT_REGISTERED) ||
 	       json_find_by(lacks, "code", LACK_NO_INVENTORY);
 }
 

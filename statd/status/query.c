@@ -205,7 +205,7 @@ static void add_missing_front(const struct statd *s, enum peer_role role, const 
 		(void)lacks_add(missing, LACK_NOT_CONNECTED, NULL, peer_role_name(role),
 			"%s is not connected%s%s; %s", peer_role_name(role), sep, more, peer_advice(role));
 	else if (s->ready && !peer_is_registered(p))
-		(void)lacks_add(missing, "not-registered", NULL, peer_role_name(role),
+		(void)lacks_add(missing, LACK_NOT_REGISTERED, NULL, peer_role_name(role),
 			"%s is not registered with the %s%s%s", peer_role_name(role),
 			with, sep, more);
 }

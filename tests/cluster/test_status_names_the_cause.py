@@ -113,11 +113,12 @@ def test_new_network_of_which_no_pod_starts_fails_the_test(real_node, played, wo
     assert tested.returncode == 1 and "mtu: 9000" in tested.stdout + tested.stderr
 
 
-def test_manager_that_restarts_is_no_lost_network(played):
+@pytest.mark.parametrize("code", ["not-connected", "not-registered"])
+def test_daemon_that_restarts_is_no_lost_network(played, code):
     machine = played.join("a")
     roll_out(played, LAN)
     machine.links, machine.once_offered = (), {"offeredWith": "00000000"}
-    machine.lack, machine.lack_codes = "it is away", ("not-connected",)
+    machine.lack, machine.lack_codes = "it is away", (code,)
     played.configure(LAN | {"count": 9})
     played.wait(lambda: machine.networks()["lan"].get("count") == 9)
     played.join("b")  # the status that counts it is made after the report of a

@@ -41,6 +41,7 @@
 #define MAX_CONDITION_LACKS  32
 /* Codes in that list: a daemon is away, a manager has not reported its devices, and a network's example pod has failed. */
 #define LACK_NOT_CONNECTED   "not-connected"
+#define LACK_NOT_REGISTERED  "not-registered"
 #define LACK_NO_INVENTORY    "no-inventory"
 #define LACK_NO_POD          "no-pod"
 
