@@ -92,8 +92,8 @@ PARTS_OF(learnt_fields){
 		NULL, REC_BOOL(struct learnt, guards_only_mac, "guardsOnlyMAC", REC_OPTIONAL,
 			      "the pool has macSpoofCheck, and no antiSpoofing")),
 	PARAMETER_PART(NULL,
-		REC_INT(struct learnt, rank, "rank", REC_OPTIONAL, 1, UINT16_MAX,
-			"among the entries of the pod's annotation; the highest has the default route")),
+		REC_STRLIST(struct learnt, outranked, "outranked", REC_OPTIONAL, 0, NULL,
+			"the interfaces whose preferred default routes come behind this link's")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

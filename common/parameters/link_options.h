@@ -202,9 +202,9 @@ struct learnt {
 	char *address_space;    /* of its address pool; NULL: the default one */
 	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
 	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
-	/* Orders the links of a Multus annotation with several entries. The link with the highest rank gets the default
-	 * route, as with Multus: that of the entry with the key default-route, or else that of the last entry. */
-	struct rec_int rank;
+	/* The interfaces of the pod's annotation whose preferred default routes come behind this link's. As with Multus,
+	 * the entry with the key default-route is first, and otherwise a later entry precedes an earlier one. */
+	struct strlist outranked;
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	struct rec_ip *lease; /* the address from a DHCP server */

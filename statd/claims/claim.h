@@ -105,7 +105,7 @@ struct plan_item {
 	char *logical_pool;           /* likewise; "": none */
 	const struct selection *entry; /* of the plan's annotation, or NULL */
 	char *entry_if_name;
-	int64_t entry_rank; /* see struct learnt; 0: none */
+	struct strlist outranked; /* see struct learnt */
 	/* set while the plan is carried out */
 	struct device *prepared; /* for a device that is to be set up: from the inventory */
 };

@@ -272,21 +272,6 @@ static int check_is_open(struct goal *g, const struct attach_pod *pod, struct er
 	return 0;
 }
 
-/* The link that comes up first keeps the preferred default route. Rows without a rank keep their order. */
-static void sort_by_rank(const struct statd *s, struct strlist *keys)
-{
-	for (size_t i = 1; i < keys->n; i++) {
-		const int64_t rank = learnt_of(row_at(s, keys, i)->config)->rank.v;
-		char *key = keys->v[i];
-		size_t at = i;
-
-		for (; at > 0 && learnt_of(row_at(s, keys, at - 1)->config)->rank.v < rank;
-			at--)
-			keys->v[at] = keys->v[at - 1];
-		keys->v[at] = key;
-	}
-}
-
 int attach_rows_choose(
 	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err)
 {
@@ -294,7 +279,6 @@ int attach_rows_choose(
 	int rc = take_claims(g, pod, err);
 
 	find_own(g->s, pod->uid, &keys);
-	sort_by_rank(g->s, &keys);
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = add_row(g, keys.v[i], ret_there, err);
 	strlist_fini(&g->sandbox->in_place);

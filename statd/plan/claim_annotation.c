@@ -84,6 +84,20 @@ static int parse(struct plan *plan, const json_t *pod, struct err *err)
 	return annotation_parse(text, plan->claim->metadata->namespace, &plan->annotation, err);
 }
 
+static void list_outranked(
+	const struct selections *all, const struct selection *entry, struct strlist *ret)
+{
+	for (size_t i = 0; i < all->n; i++) {
+		const struct selection *other = &all->v[i];
+		cleanup_free char *if_name = selection_if_name(all, i);
+
+		if (other->has_default_route == entry->has_default_route
+				? other < entry
+				: entry->has_default_route)
+			strlist_add(ret, if_name);
+	}
+}
+
 /* Gives the entry the first free item whose network stands for this definition. */
 static bool assign(struct plan *plan, const struct own_configs *configs,
 	const struct selection *entry, const char *definition)
@@ -96,9 +110,7 @@ static bool assign(struct plan *plan, const struct own_configs *configs,
 		item->entry = entry;
 		item->entry_if_name = selection_if_name(
 			&plan->annotation, (size_t)(entry - plan->annotation.v));
-		if (plan->annotation.n > 1)
-			item->entry_rank = entry - plan->annotation.v + 1 +
-					   (entry->has_default_route ? MULTUS_MAX_NETWORKS : 0);
+		list_outranked(&plan->annotation, entry, &item->outranked);
 		return true;
 	}
 	return false;
@@ -252,8 +264,8 @@ int annotation_apply(struct plan_item *item, const struct pool *pool,
 	rc = read_settings(item->entry, address_pool_of(pool, address_pools), &settings, err);
 	if (!pool || !config_driver(pool->parameters))
 		settings.pod_if_name = xstrdup(item->entry_if_name);
-	if (item->entry_rank)
-		config_learnt(&settings)->rank = (struct rec_int){item->entry_rank, true};
+	for (size_t i = 0; i < item->outranked.n; i++)
+		strlist_add(&config_learnt(&settings)->outranked, item->outranked.v[i]);
 	if (rc == 0 && item->entry->ips.n == 0 && needs_ips(pool))
 		rc = err_set(err, ERR_INVALID,
 			"network %s gives no addresses: add \"ips\" to the entry", pool->name);

@@ -559,6 +559,7 @@ void plan_fini(struct plan *plan)
 		free(item->logical_pool);
 		free(item->own_parameters);
 		free(item->entry_if_name);
+		strlist_fini(&item->outranked);
 	}
 	selections_fini(&plan->annotation);
 	for (size_t i = 0; i < plan->n_monitors; i++)

@@ -128,6 +128,16 @@ static bool comes_first(const struct link_route *a, const struct link_route *b)
 __typeof__(nl_route_find) __wrap_nl_route_find;
 __typeof__(nl_route_add) __wrap_nl_route_add, __wrap_nl_route_prepend, __wrap_nl_route_del;
 
+__typeof__(nl_link_get_by_index) __wrap_nl_link_get_by_index;
+
+int __wrap_nl_link_get_by_index(
+	struct nl *nl UNUSED, int ifindex, struct link_info *ret, struct err *err UNUSED)
+{
+	*ret = (struct link_info){0};
+	(void)snprintf(ret->name, sizeof(ret->name), "%s", link_names[ifindex]);
+	return 0;
+}
+
 int __wrap_nl_route_find(struct nl *nl UNUSED, const struct route_filter *f,
 	struct route_list *to, struct err *err UNUSED)
 {
@@ -275,6 +285,7 @@ END_TEST
 #define DEFAULT_ROUTE6 "::/0 net1 via fd00::1"
 #define HALVES(link)   "; 0.0.0.0/1 " link "; 128.0.0.0/1 " link
 #define OLD_FORM       OF_ETH0 "; " DEFAULT_ROUTE " metric 1" HALVES("net1 via 10.0.0.1 metric 1")
+#define OF_NET2_6      "::/0 net2 via fd07::1 metric "
 #define OF_NET2        "0.0.0.0/0 net2 via 10.7.0.1 site"
 
 /* A case without a route calls preferred_route_convert(). */
@@ -316,11 +327,54 @@ START_TEST(preference)
 	if (preferences[_i].route)
 		route = parse_route(preferences[_i].route);
 	for (int repetition = 0; repetition < 2; repetition++) {
-		ck_assert_int_eq(route.ifindex
-					 ? preferred_route_add(NULL, &route, &err)
-					 : preferred_route_convert(NULL, NET1, AF_INET, &err),
+		ck_assert_int_eq(
+			route.ifindex
+				? preferred_route_add(NULL, &route, &(struct strlist){0}, &err)
+				: preferred_route_convert(NULL, NET1, AF_INET, &err),
 			0);
 		assert_routes(preferences[_i].name, &kernel, preferences[_i].after);
+	}
+	route_list_fini(&kernel);
+}
+END_TEST
+
+static const struct {
+	const char *name, *before, *route, *after, *outranked;
+} rankings[] = {
+	{"an outranked link yields", OF_NET2 "; " OF_ETH0, DEFAULT_ROUTE,
+		DEFAULT_ROUTE " site; " OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 1",
+		"net2"},
+	{"only that link yields", OF_NET2 "; " OF_ETH0, DEFAULT_ROUTE,
+		OF_NET2 "; " OF_ETH0 "; " DEFAULT_ROUTE " metric 1", "net3"},
+	{"an outranked link stays in front of eth0 if there is room",
+		OF_NET2_6 "2 high; " OF_ETH0_6 "1024", DEFAULT_ROUTE6,
+		DEFAULT_ROUTE6 " metric 2 high; " OF_NET2_6 "3 high; " OF_ETH0_6 "1024",
+		"net2"},
+	{"the halves of an outranked link yield",
+		OF_ETH0_6
+		"2; " OF_NET2_6
+		"3; ::/1 net2 via fd07::1 metric 3; 8000::/1 net2 via fd07::1 metric 3",
+		DEFAULT_ROUTE6,
+		OF_ETH0_6
+		"2; " DEFAULT_ROUTE6 " metric 3; " OF_NET2_6
+		"4; ::/1 net1 via fd00::1 metric 3; 8000::/1 net1 via fd00::1 metric 3; ::/1 net2 via fd07::1 metric 4; 8000::/1 net2 via fd07::1 metric 4",
+		"net2"},
+	{"the fallback of an outranked link stays",
+		OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 7", DEFAULT_ROUTE,
+		DEFAULT_ROUTE " site; " OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 7",
+		"net2"},
+};
+
+START_TEST(ranking)
+{
+	cleanup_strlist struct strlist outranked = split(rankings[_i].outranked, " ");
+	const struct link_route route = parse_route(rankings[_i].route);
+	struct err err;
+
+	kernel_init(rankings[_i].before);
+	for (int repetition = 0; repetition < 2; repetition++) {
+		ck_assert_int_eq(preferred_route_add(NULL, &route, &outranked, &err), 0);
+		assert_routes(rankings[_i].name, &kernel, rankings[_i].after);
 	}
 	route_list_fini(&kernel);
 }
@@ -441,6 +495,7 @@ int main(void)
 
 	tcase_add_loop_test(tc, description, 0, ARRAY_SIZE(descriptions));
 	tcase_add_loop_test(tc, preference, 0, ARRAY_SIZE(preferences));
+	tcase_add_loop_test(tc, ranking, 0, ARRAY_SIZE(rankings));
 	tcase_add_loop_test(tc, input, 0, ARRAY_SIZE(inputs));
 	tcase_add_test(tc, planned_routes_are_known_by_table_or_metric);
 	suite_add_tcase(suite, tc);

@@ -129,7 +129,8 @@ static int add_route(const struct routing *r, const struct link_route *wanted, b
 		return 0;
 	}
 	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED)
-		return preferred_route_add(r->pod, &route, err);
+		return preferred_route_add(
+			r->pod, &route, &learnt_of(r->config)->outranked, err);
 	return has_say || is_learnt ? add_yielding(r, &route, err)
 				    : add_as_asked(r, &route, err);
 }

@@ -15,6 +15,7 @@
 #include <linux/icmpv6.h>
 
 #include "common/manager/routing/link_rules.h"
+#include "common/netdev/netlink/nl.h"
 
 /* The metric that a preferred link gives the routes of advertised routers. A configured route must not have it, because the
  * kernel ignores an advertisement whose route exists already. */
@@ -109,7 +110,7 @@ static int add_last(struct nl *pod, const struct route_list *routes, struct link
 	return 0;
 }
 
-int preferred_route_add(struct nl *pod, const struct link_route *route, struct err *err)
+static int add_behind_preferred(struct nl *pod, const struct link_route *route, struct err *err)
 {
 	const bool v6 = ip_prefix_is_v6(&route->destination);
 	const struct route_filter filter = {.family = ip_prefix_family(&route->destination),
@@ -157,7 +158,68 @@ int preferred_route_convert(struct nl *pod, int ifindex, int family, struct err 
 		return -1;
 	LIST_FOR_EACH (const struct link_route, route, &routes)
 		if (route->destination.length == 0 && has_half(&routes, route) &&
-			preferred_route_add(pod, route, err) < 0)
+			add_behind_preferred(pod, route, err) < 0)
 			return -1;
 	return 0;
+}
+
+/* --- among several preferred links -------------------------------------------------------- */
+
+static bool is_of_link_among(
+	struct nl *pod, const struct link_route *route, const struct strlist *names)
+{
+	struct link_info link = {0};
+	struct err ignored;
+	const bool is_among = nl_link_get_by_index(pod, route->ifindex, &link, &ignored) == 0 &&
+			      strlist_has(names, link.name);
+
+	link_info_fini(&link);
+	return is_among;
+}
+
+/* Deletes the preferred routes of the outranked links that are in front of the wanted one, and lists them. */
+static int displace(struct nl *pod, const struct link_route *wanted,
+	const struct strlist *outranked, struct route_list *displaced, struct err *err)
+{
+	const struct route_filter filter = {.family = ip_prefix_family(&wanted->destination),
+		.table = wanted->table,
+		.proto = LINK_PROTO,
+		.match = is_default_or_half};
+	cleanup_route_list struct route_list routes = {0};
+
+	if (nl_route_find(pod, &filter, &routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes) {
+		if (route->destination.length > 0)
+			continue;
+		if (has_same_hop(route, wanted))
+			break;
+		if ((!route_is_preferred(route) && !has_half(&routes, route)) ||
+			!is_of_link_among(pod, route, outranked))
+			continue;
+		if (delete_earlier_form(pod, &routes, route, err) < 0 ||
+			nl_route_del(pod, route, err) < 0)
+			return -1;
+		LIST_ADD(displaced, *route);
+	}
+	return 0;
+}
+
+int preferred_route_add(struct nl *pod, const struct link_route *route,
+	const struct strlist *outranked, struct err *err)
+{
+	cleanup_route_list struct route_list displaced = {0};
+	int rc = outranked->n > 0 ? displace(pod, route, outranked, &displaced, err) : 0;
+	struct err later;
+
+	if (rc == 0)
+		rc = add_behind_preferred(pod, route, err);
+	LIST_FOR_EACH (struct link_route, old, &displaced) {
+		old->pref = ICMPV6_ROUTER_PREF_MEDIUM;
+		if (old->scope == RT_SCOPE_SITE)
+			old->scope = RT_SCOPE_UNIVERSE;
+		if (add_behind_preferred(pod, old, rc == 0 ? err : &later) < 0)
+			rc = -1;
+	}
+	return rc;
 }
