@@ -11,14 +11,13 @@
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 
-#define LAST_READING_MS                                                                        \
-	3000 /* after the call: a reading that begins later could exceed five seconds */
+#define DEADLINE_MS 4500 /* so that statctl diagnose ends within five seconds */
 
 struct diagnosis {
 	struct diagnosis *next; /* that waits for netnsd */
-	uint64_t began_ms;
+	struct retry deadline;
 	struct statd *s;
-	struct rpc_call *call;
+	struct rpc_call *call; /* NULL after the deadline */
 	char *key;
 	struct diagnose_request request;
 	struct link_findings found;
@@ -26,6 +25,7 @@ struct diagnosis {
 
 static void diagnosis_free(struct diagnosis *d)
 {
+	(void)retry_cancel(&d->s->goals.retries, &d->deadline);
 	rec_fini(api_method_info(API_DIAGNOSE)->request, &d->request);
 	rec_fini(&rec_link_findings, &d->found);
 	free(d->key);
@@ -37,13 +37,19 @@ static void diagnosis_free(struct diagnosis *d)
 static void read_next_namespace(struct statd *s);
 
 /* why_unread may be NULL. */
+static void reply_findings(struct diagnosis *d, const char *why_unread)
+{
+	str_replace(&d->found.uninspected, why_unread);
+	if (d->call)
+		rpc_reply(take_ptr(d->call), &d->found, NULL);
+}
+
 static void end_first_diagnosis(struct statd *s, const char *why_unread)
 {
 	struct diagnosis *d = s->diagnoses;
 
 	LL_DELETE(s->diagnoses, d);
-	d->found.uninspected = xstrdup_opt(why_unread);
-	rpc_reply(d->call, &d->found, NULL);
+	reply_findings(d, why_unread);
 	diagnosis_free(d);
 }
 
@@ -123,15 +129,11 @@ static void read_next_namespace(struct statd *s)
 			s->stopping ? NULL
 				    : table_get(s->tables.allocations, s->diagnoses->key);
 
-		if (!row || !row_can_be_inspected(s, row)) {
-			end_first_diagnosis(s, "the pod or statd is ending");
-		} else if (now_ms() - s->diagnoses->began_ms > LAST_READING_MS) {
-			end_first_diagnosis(
-				s, "no time was left to read them: run diagnose again");
-		} else {
+		if (row && row_can_be_inspected(s, row) && s->diagnoses->call) {
 			read_namespace(s->diagnoses, row);
 			return;
 		}
+		end_first_diagnosis(s, "the pod or statd is ending");
 	}
 }
 
@@ -177,6 +179,25 @@ static void on_link_inspected(
 	diagnosis_free(d);
 }
 
+/* A peer that hangs still has its call, so only the caller's waiting ends here. */
+static void on_deadline(struct retry *retry)
+{
+	struct diagnosis *d = container_of(retry, struct diagnosis, deadline);
+	const struct alloc_row *row = table_get(d->s->tables.allocations, d->key);
+	struct err err;
+
+	if (d->found.is_up.set) {
+		reply_findings(d, "netnsd has not read them in time: run diagnose again");
+		return;
+	}
+	(void)err_set(&err, ERR_DEADLINE,
+		"%s or netnsd does not answer, so the pod was not checked: run diagnose again, and restart these daemons if they stay silent",
+		row ? peer_role_name(peer_role_of_manager(row->manager)) : "the manager");
+	inspection_withdraw(d->s, d->key);
+	rpc_reply_err(d->call, &err);
+	diagnosis_free(d);
+}
+
 static const char *or_empty(const char *text)
 {
 	return text ? text : "";
@@ -186,7 +207,7 @@ void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, in
 {
 	const struct diagnose_request *r = request;
 	struct diagnosis *d =
-		NEW(struct diagnosis, .s = statd, .call = call, .began_ms = now_ms());
+		NEW(struct diagnosis, .s = statd, .call = call, .deadline.run = on_deadline);
 	struct err err;
 
 	rec_copy(api_method_info(API_DIAGNOSE)->request, &d->request, r);
@@ -194,6 +215,7 @@ void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, in
 		if (str_equal(alloc_row_of(at)->device_name, r->device) &&
 			str_equal(or_empty(alloc_row_of(at)->share_id), or_empty(r->share_id)))
 			str_replace(&d->key, at->key);
+	retry_in(&d->s->goals.retries, &d->deadline, DEADLINE_MS);
 	if (d->key && inspection_order(d->s, d->key,
 			      &(struct inspection_order){d->request.destination,
 				      d->request.connection, on_link_inspected, d}))

@@ -16,8 +16,7 @@
 #define MOST_PAUSE_MS  60000
 #define MAX_PROBES     16 /* at the same time, without those of diagnoses: each is a process */
 #define PROBE_WAIT_MS                                                                          \
-	60000       /* for its turn and its answer; then the next round begins without it */
-#define MAX_TRIES 3 /* of one round, while a caller waits */
+	60000 /* for its turn and its answer; then the next round begins without it */
 
 /* Before each round after the first. */
 static const uint64_t round_pauses_ms[] = {300, 500, 700};
@@ -110,11 +109,6 @@ static void on_round_due(struct retry *retry)
 		inspection_free(k);
 		return;
 	}
-	if (retry->attempts >= MAX_TRIES) {
-		(void)err_set(&err, ERR_DEADLINE,
-			"netnsd or the device's manager does not answer: see 'statctl status'");
-		end_order(k, NULL, &err);
-	}
 	cancel_probe(k);
 	k->is_due = true;
 	settle_soon(k->s, row->claim_uid)->chores |= DUE(STEP_INSPECT);
@@ -197,6 +191,14 @@ bool inspection_order(struct statd *s, const char *key, const struct inspection_
 		return false;
 	inspect_anew(s, key, 0)->order = *order;
 	return true;
+}
+
+void inspection_withdraw(struct statd *s, const char *key)
+{
+	struct inspection *k = find_inspection(s, key);
+
+	if (k)
+		k->order = (struct inspection_order){0};
 }
 
 /* --- the probe from the pod's own link ---------------------------------------------------- */

@@ -37,3 +37,5 @@ struct inspection_order {
 /* Inspects a link now, and compares it with its description. The order's members must last until done() is called. Returns
  * false if another order for the link is under way. */
 bool inspection_order(struct statd *s, const char *key, const struct inspection_order *order);
+/* For an order that has not ended: its done() is not called. */
+void inspection_withdraw(struct statd *s, const char *key);

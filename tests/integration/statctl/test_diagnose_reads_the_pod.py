@@ -312,6 +312,17 @@ def test_many_interfaces_are_checked_at_once(node):
         assert found["router"].count("bad: ") == 6 and set(found) <= {"router", "server", "route"}
 
 
+@pytest.mark.parametrize("daemon", ["dmgr-macvlan", "netnsd"])
+def test_daemon_that_hangs_ends_the_diagnosis(node, daemon):
+    """statd's own deadline answers; each call to a daemon has a longer one."""
+    with web(node):
+        node.running(daemon).suspend()
+        done = node.run_statctl("diagnose", "web")
+        assert done.returncode == 1 and "dmgr-macvlan or netnsd does not answer" in done.stderr
+        node.running(daemon).resume()
+        assert not checks_of(node)
+
+
 @pytest.mark.slow
 def test_many_routes_and_rules_are_read_in_time(node):
     """netnsd and the manager give up at their deadlines, so a result shows they were in time."""
