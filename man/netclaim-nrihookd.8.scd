@@ -222,6 +222,7 @@ containerd, set *enable = true* in the section *default_validator* of the NRI pl
 set *nri_enable_default_validator*. Each pod with a claim also needs the annotation below, which
 contains the name of the driver. From Kubernetes 1.36 on, the chart adds it to pods that ask for
 a network by a limit, by Multus's annotation, or by a template of _templateNamespaces_.
+*netclaim-operatord*(8) adds it to the pods that Multus has left.
 
 ```
 required-plugins.noderesource.dev: '["networkdriver.cilium.io"]'

@@ -297,6 +297,12 @@ refusal.
 *--network-status-driver*=_NAME_
 	With *--network-status*: the _driverName_ of the nodes. The default is _networkdriver.cilium.io_.
 
+*--without-multus*
+	With *--network-status*: add the driver to the annotation _required-plugins.noderesource.dev_ of each pod
+	that has Multus's annotation but no networks from netclaim. A runtime whose default validator is on then
+	starts such a pod only while *netclaim-nrihookd*(8) can check it. The chart sets this option with
+	_besideMultus: false_.
+
 *--wait-applied*=_SECONDS_
 	Write nothing. Wait at most this long until each node runs its NodeConfig, print the nodes
 	that do not and why, and exit. A refusal ends the wait at once. Nodes that have never reported, or
@@ -445,7 +451,7 @@ operatord runs as a user of its own without any capability, with no new privileg
 call filter. A client that has its account can change the configuration of every node. The account
 of *--names* reads all Services, pods, claims and EndpointSlices, and decides the addresses of the annotated Services.
 The account of *--network-status* reads all pods and claims, and decides that annotation of the pods that netclaim
-attaches by Multus's annotation.
+attaches by Multus's annotation. It can also make a pod with Multus's annotation require nrihookd.
 
 # SEE ALSO
 

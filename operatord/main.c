@@ -51,6 +51,8 @@ static const struct cli_option options_table[] = {
 		"write Multus's annotation network-status on pods, instead of the configurations of nodes")},
 	{CLI_OPTION(struct operator_options, network_status_driver, "network-status-driver", CLI_TEXT, "NAME",
 		"with --network-status: the driver that attaches the networks")},
+	{CLI_OPTION(struct operator_options, is_without_multus, "without-multus", CLI_FLAG, NULL,
+		"with --network-status: make the pods that Multus has left require nrihookd")},
 	{CLI_OPTION(struct operator_options, wait_applied_s, "wait-applied", CLI_UINT, "SECONDS",
 		"write nothing: wait until the nodes run their configurations, print the result and exit"),
 		.min = 1, .max = 86400},
@@ -71,6 +73,8 @@ static int check_options(const struct operator_options *options, struct err *err
 {
 	if ((options->cluster_config || options->then_status) && !options->wait_applied_s)
 		return err_set(err, ERR_INVALID, "--cluster-config and --then-status need --wait-applied");
+	if (options->is_without_multus && !options->network_status)
+		return err_set(err, ERR_INVALID, "--without-multus needs --network-status");
 	if (options->wait_applied_s && (options->names || options->metrics_address))
 		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
 	if (options->network_status && (options->names || options->wait_applied_s))
@@ -105,7 +109,7 @@ static int run_optional_part(struct operatord *o)
 		.lease_namespace = o->options->lease_namespace,
 		.lease_s = o->options->lease_s};
 
-	return is_names ? names_run(&o->daemon, o->loop, &setup) : annotation_run(&o->daemon, o->loop, &setup);
+	return is_names ? names_run(&o->daemon, o->loop, &setup) : annotation_run(&o->daemon, o->loop, &setup, o->options->is_without_multus);
 }
 
 int main(int argc, char **argv)

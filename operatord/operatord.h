@@ -12,7 +12,7 @@
 
 struct operator_options {
 	struct daemon_options base;
-	bool watches_multus_pods;
+	bool watches_multus_pods, is_without_multus;
 	const char *kubeconfig, *kube_context, *service_account_dir;
 	const char *user;
 	const char *lease_namespace;

@@ -11,8 +11,9 @@ metadata:
     app.kubernetes.io/name: netclaim-network-status
 automountServiceAccountToken: false
 ---
-# The right to patch pods/status also covers a pod's labels, annotations and status. This account may change one annotation, and
-# only on pods whose networks netclaim attaches. The API server changes managedFields with each write.
+# The right to patch pods/status also covers a pod's labels, annotations and status. This account may change network-status, and
+# only on pods whose networks netclaim attaches. On a pod with Multus's annotation, it may instead put the driver in front of the
+# required NRI plugins. The API server changes managedFields with each write.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -40,14 +41,22 @@ spec:
       expression: oldObject.metadata.?annotations.orValue({})
     - name: after
       expression: object.metadata.?annotations.orValue({})
+    - name: plugins
+      expression: '"required-plugins.noderesource.dev"'
+    - name: requiresDriver
+      expression: >-
+        "k8s.v1.cni.cncf.io/networks" in variables.before && variables.after[?variables.plugins] == optional.of('["networkdriver.cilium.io"' +
+        (variables.plugins in variables.before ? ", " + variables.before[variables.plugins].substring(1) : "]"))
+    - name: changed
+      expression: 'variables.requiresDriver ? variables.plugins : "k8s.v1.cni.cncf.io/network-status"'
   validations:
     - expression: >-
-        oldObject.spec.containers.exists(c, dyn(c).?resources.?limits.orValue({}).exists(name,
+        variables.requiresDriver || oldObject.spec.containers.exists(c, dyn(c).?resources.?limits.orValue({}).exists(name,
         name.startsWith("networkdriver.cilium.io/") && name.endsWith(".multus")))
       message: netclaim may write network-status only on a pod with a limit networkdriver.cilium.io/NETWORK.multus
       reason: Forbidden
     - expression: >-
-        [variables.before, variables.after].all(annotations, annotations.all(key, key == "k8s.v1.cni.cncf.io/network-status" ||
+        [variables.before, variables.after].all(annotations, annotations.all(key, key == variables.changed ||
         variables.before[?key] == variables.after[?key]))
       message: netclaim may change no annotation of a pod but k8s.v1.cni.cncf.io/network-status
       reason: Forbidden

@@ -54,6 +54,9 @@ metadata:
 {{- include "netclaim.pod" (dict "pod" $object.spec.template.spec "values" $.Values) }}
 {{- if eq $name "operator/operator" }}
 {{- include "netclaim.container" (dict "container" (first $object.spec.template.spec.containers) "values" $values) }}
+{{- else if and (eq $name "network-status/network-status") (not $.Values.multusAnnotation.besideMultus) }}
+{{- $container := first $object.spec.template.spec.containers }}
+{{- $_ := set $container "args" (append $container.args "--without-multus") }}
 {{- end }}
 {{ toYaml $object }}
 {{- else }}

@@ -111,9 +111,10 @@ static const struct controller_ops annotation_ops = {
 	.scrape = annotation_on_scrape,
 };
 
-int annotation_run(struct daemon *daemon, uv_loop_t *loop, const struct controller_setup *setup)
+int annotation_run(struct daemon *daemon, uv_loop_t *loop, const struct controller_setup *setup,
+	bool is_without_multus)
 {
-	struct annotation a = {.world.driver = setup->driver};
+	struct annotation a = {.world = {setup->driver, is_without_multus}};
 	int status;
 
 	daemon_init(daemon, loop, controller_stop, &a.controller);

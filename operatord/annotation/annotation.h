@@ -10,5 +10,5 @@
 #include "operatord/leader/controller.h"
 
 /* Runs until the daemon is stopped, and returns its exit status. */
-int annotation_run(
-	struct daemon *daemon, uv_loop_t *loop, const struct controller_setup *setup);
+int annotation_run(struct daemon *daemon, uv_loop_t *loop, const struct controller_setup *setup,
+	bool is_without_multus);

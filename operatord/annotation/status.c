@@ -13,6 +13,7 @@
 #define MAX_NETWORKS        32 /* the devices of one claim */
 #define MAX_NAMESPACE_BYTES 63
 #define MAX_NAME_BYTES      253
+#define MAX_PLUGINS_BYTES   1024
 #define MAX_ADDRESSES       16 /* as networkData.ips */
 
 /* Multus has the name of the CNI configuration here, which the API server does not know. Readers take a
@@ -37,37 +38,18 @@ static void add_address(struct strlist *to, const char *text)
 /* --- pods --------------------------------------------------------------------------------- */
 
 JSON_MASK(pod_annotations_mask, {MULTUS_NETWORKS, NULL}, {MULTUS_TAKEN, NULL},
-	{NETWORK_STATUS, NULL});
+	{NETWORK_STATUS, NULL}, {REQUIRED_PLUGINS, NULL});
 JSON_MASK(pod_metadata_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
 	{"resourceVersion", NULL}, {"annotations", &pod_annotations_mask});
 JSON_MASK(resources_mask, {"limits", NULL});
 JSON_MASK(container_mask, {"resources", &resources_mask});
-JSON_MASK(pod_spec_mask, {"containers", &container_mask});
+JSON_MASK(pod_spec_mask, {"containers", &container_mask}, {"hostNetwork", NULL});
 JSON_MASK(claim_name_mask, {"resourceClaimName", NULL});
 JSON_MASK(pod_status_mask, {"podIPs", NULL}, {"extendedResourceClaimStatus", &claim_name_mask});
 static const struct json_mask_member pod_members[] = {{"metadata", &pod_metadata_mask},
 	{"spec", &pod_spec_mask}, {"status", &pod_status_mask}};
 const struct json_mask status_pod_mask = {
 	.members = pod_members, .n_members = ARRAY_SIZE(pod_members), .allows_nul = true};
-
-static bool is_annotation_resource(const char *resource, const char *driver)
-{
-	const size_t len = strlen(driver);
-
-	return strncmp(resource, driver, len) == 0 && resource[len] == '/' &&
-	       str_equal(strrchr(resource + len, '.'), MULTUS_RESOURCE_SUFFIX);
-}
-
-/* Whether the admission policy has given the pod to this driver. Otherwise it is Multus's. */
-static bool has_annotation_limit(const json_t *pod, const char *driver)
-{
-	JSON_FOR_EACH (container, member_of(pod, "spec", "containers"))
-		JSON_FOR_EACH_MEMBER (
-			resource, amount, member_of(container, "resources", "limits"))
-			if (is_annotation_resource(resource, driver))
-				return true;
-	return false;
-}
 
 static bool selections_fit(const struct selections *selections)
 {
@@ -103,6 +85,32 @@ static void read_networks(struct status_pod *pod, const json_t *metadata)
 	selections_fini(&selections);
 }
 
+static void read_identity(struct status_pod *pod, const json_t *metadata)
+{
+	pod->namespace = xstrdup(text_at(metadata, "namespace"));
+	pod->name = xstrdup(text_at(metadata, "name"));
+	pod->version = xstrdup(text_at(metadata, "resourceVersion"));
+}
+
+bool status_pod_init_left(struct status_pod *ret, const json_t *object, const char *driver)
+{
+	const json_t *metadata = json_object_get(object, "metadata"),
+		     *annotations = json_object_get(metadata, "annotations");
+	const char *plugins = text_at(annotations, REQUIRED_PLUGINS);
+	const bool has_list = json_object_get(annotations, REQUIRED_PLUGINS) != NULL;
+
+	if (!*text_at(annotations, MULTUS_NETWORKS) || pod_has_multus_limit(object, driver) ||
+		json_is_true(member_of(object, "spec", "hostNetwork")) ||
+		(has_list && (*plugins != '[' || strlen(plugins) > MAX_PLUGINS_BYTES ||
+				     strstr(plugins, driver))))
+		return false;
+	*ret = (struct status_pod){
+		.plugins = has_list ? xasprintf("[\"%s\", %s", driver, plugins + 1)
+				    : xasprintf("[\"%s\"]", driver)};
+	read_identity(ret, metadata);
+	return true;
+}
+
 bool status_pod_init(struct status_pod *ret, const json_t *object, const char *driver)
 {
 	const json_t *metadata = json_object_get(object, "metadata");
@@ -111,14 +119,12 @@ bool status_pod_init(struct status_pod *ret, const json_t *object, const char *d
 		"resourceClaimName");
 	struct status_pod pod = {0};
 
-	if (!*claim || !has_annotation_limit(object, driver))
+	if (!*claim || !pod_has_multus_limit(object, driver))
 		return false;
 	read_networks(&pod, metadata);
 	if (pod.networks.n == 0)
 		return false;
-	pod.namespace = xstrdup(text_at(metadata, "namespace"));
-	pod.name = xstrdup(text_at(metadata, "name"));
-	pod.version = xstrdup(text_at(metadata, "resourceVersion"));
+	read_identity(&pod, metadata);
 	pod.claim_key = xasprintf("%s/%s", pod.namespace, claim);
 	JSON_FOR_EACH (entry, member_of(object, "status", "podIPs"))
 		add_address(&pod.ips, text_at(entry, "ip"));
@@ -142,6 +148,7 @@ void status_pod_fini(struct status_pod *pod)
 	free(pod->name);
 	free(pod->version);
 	free(pod->claim_key);
+	free(pod->plugins);
 }
 
 /* --- claims ------------------------------------------------------------------------------- */

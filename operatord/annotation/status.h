@@ -14,9 +14,13 @@
 
 #include "common/kube/documents/json_mask.h"
 
-/* A pod whose networks netclaim attaches by Multus's annotation. */
+/* The NRI plugins without which a runtime's default validator creates none of the pod's containers. */
+#define REQUIRED_PLUGINS "required-plugins.noderesource.dev"
+
+/* A pod whose networks netclaim attaches by Multus's annotation, or a pod that Multus has left. */
 struct status_pod {
 	char *namespace, *name, *version;
+	char *plugins; /* only of a left pod, which has nothing below: its new REQUIRED_PLUGINS */
 	char *claim_key; /* NAMESPACE/NAME of its claim for extended resources */
 	struct strlist ips;
 	struct {
@@ -49,6 +53,10 @@ extern const struct json_mask status_pod_mask, status_claim_mask;
 /* Both return false, and write nothing, for an object that cannot lead to a status. */
 bool status_pod_init(struct status_pod *ret, const json_t *object, const char *driver);
 bool status_claim_init(struct status_claim *ret, const json_t *object, const char *driver);
+/* For a pod that has Multus's annotation but no claim, because it is older than the admission policy. Only nrihookd can
+ * refuse its next sandbox, so the runtime must wait for nrihookd. Returns false if the pod requires nrihookd already, or
+ * has its list in YAML's block style. */
+bool status_pod_init_left(struct status_pod *ret, const json_t *object, const char *driver);
 void status_pod_fini(struct status_pod *pod);
 void status_claim_fini(struct status_claim *claim);
 

@@ -24,8 +24,11 @@ void annotation_world_dequeue(struct annotation_world *w, struct annotation_pod 
 char *annotation_world_status(
 	const struct annotation_world *w, const struct annotation_pod *pod)
 {
-	const struct annotation_claim *claim = HASH_GET(w->claims, pod->facts.claim_key);
+	const struct annotation_claim *claim;
 
+	if (pod->facts.plugins)
+		return xstrdup(pod->facts.plugins);
+	claim = HASH_GET(w->claims, pod->facts.claim_key);
 	if (!claim || !str_equal(claim->facts.pod_uid, pod->uid))
 		return NULL;
 	return status_format(&pod->facts, &claim->facts);
@@ -48,7 +51,9 @@ static void annotation_pod_put(struct annotation_world *w, const json_t *object,
 	struct annotation_pod *pod = HASH_GET(w->pods, uid);
 	struct status_pod facts;
 
-	if (!exists || !status_pod_init(&facts, object, w->driver)) {
+	if (!exists || !(status_pod_init(&facts, object, w->driver) ||
+			       (w->is_without_multus &&
+				       status_pod_init_left(&facts, object, w->driver)))) {
 		if (pod)
 			annotation_pod_remove(w, pod);
 		return;

@@ -41,6 +41,7 @@ struct annotation_claim {
 
 struct annotation_world {
 	const char *driver;
+	bool is_without_multus; /* also keeps the pods of status_pod_init_left() */
 	struct annotation_pod *pods, *queue;
 	struct annotation_claim *claims;
 };

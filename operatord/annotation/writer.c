@@ -109,7 +109,8 @@ static void start_status_write(struct annotation_writer *w, struct annotation_po
 	cleanup_free char *path =
 		kube_path("v1", facts->namespace, "pods", facts->name, "status");
 	json_auto_t *patch = json_pack("{s{ss ss s{ss}}}", "metadata", "uid", pod->uid,
-		"resourceVersion", facts->version, "annotations", NETWORK_STATUS, text);
+		"resourceVersion", facts->version, "annotations",
+		facts->plugins ? REQUIRED_PLUGINS : NETWORK_STATUS, text);
 	const struct kube_request request = {.method = "PATCH",
 		.path = path,
 		.query = "fieldManager=" OPERATOR_FIELD_MANAGER,

@@ -20,22 +20,13 @@ const struct json_mask multus_pods_mask = {
 	.members = members_of_pod, .n_members = ARRAY_SIZE(members_of_pod), .allows_nul = true};
 
 /* netclaim's own pods have the annotation too, but their addresses must stay in their nodes' parts. */
-static bool is_of_netclaim(const json_t *pod)
-{
-	JSON_FOR_EACH (container, json_at(pod, "spec", "containers"))
-		JSON_FOR_EACH_MEMBER (
-			resource, amount, json_at(container, "resources", "limits"))
-			if (str_has_suffix(resource, MULTUS_RESOURCE_SUFFIX))
-				return true;
-	return false;
-}
-
 static json_t *list_addresses(const json_t *pod)
 {
 	const char *text = text_at(json_at(pod, "metadata", "annotations"), NETWORK_STATUS);
-	json_auto_t *status = strlen(text) <= MAX_STATUS_BYTES && !is_of_netclaim(pod)
-				      ? json_loads(text, 0, NULL)
-				      : NULL;
+	json_auto_t *status =
+		strlen(text) <= MAX_STATUS_BYTES && !pod_has_multus_limit(pod, NULL)
+			? json_loads(text, 0, NULL)
+			: NULL;
 	json_t *addresses = json_array();
 	struct ip ip;
 

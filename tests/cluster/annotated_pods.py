@@ -34,6 +34,13 @@ def chart(*networks, **option):
     )
 
 
+def delete_all(cluster, objects):
+    for found in objects:
+        group, kind = found["apiVersion"], found["kind"].lower()
+        plural = {"y": f"{kind[:-1]}ies", "s": f"{kind}es"}.get(kind[-1], f"{kind}s")
+        cluster.ok("DELETE", f"/apis/{group}/{plural}/{found['metadata']['name']}")
+
+
 class Annotated:
     """Starts pods that have nothing but the annotation."""
 
@@ -54,10 +61,7 @@ class Annotated:
             wait_for(lambda: "message" in self.admit("none", dry=True), 30, "the refusals")
 
     def remove(self):
-        for found in self.installed:
-            group, kind = found["apiVersion"], found["kind"].lower()
-            plural = {"y": f"{kind[:-1]}ies", "s": f"{kind}es"}.get(kind[-1], f"{kind}s")
-            self.cluster.ok("DELETE", f"/apis/{group}/{plural}/{found['metadata']['name']}")
+        delete_all(self.cluster, self.installed)
         wait_for(lambda: "spec" in self.admit("none", dry=True), 30, "the end of the refusals")
         wait_for(lambda: not has_limits(self.admit("lan", dry=True)), 30, "the end of the policy")
 

@@ -52,14 +52,14 @@ class OptionalPart:
         self.namespace = cluster.make_namespace()
         self.ports = {}
 
-    def start(self, name=None, server=None, lease_seconds=15):
+    def start(self, name=None, server=None, lease_seconds=15, more=()):
         name = name or self.PART
         path = self.rundir / f"{name}.kubeconfig"
         self.cluster.kubeconfig(path, token=self.token, server=server).chmod(0o644)
         self.ports[name] = free_port()
         options = ["--kubeconfig", path, "--user", "64703:64703", "--lease-duration", lease_seconds]
         options += ["--metrics-address", f"127.0.0.1:{self.ports[name]}"]
-        return self.procs.start("operatord", f"--{self.PART}", *options, name=name)
+        return self.procs.start("operatord", f"--{self.PART}", *options, *more, name=name)
 
     def metrics(self, name=None):
         """Sample -> value; empty while it does not serve."""

@@ -112,8 +112,9 @@ def test_network_status_comes_with_the_annotation():
         network = "networks[0].name=lan,networks[0].definitions={lan}"
         return {key: found for key, found in rendered("--set", values, "--set", network).items() if key[1] == "netclaim-network-status"}
 
-    assert part("multusAnnotation.enabled=true") == own
-    assert part("multusAnnotation.enabled=true,multusAnnotation.networkStatus=null") == own
+    beside = "multusAnnotation.enabled=true,multusAnnotation.besideMultus=true"
+    assert part(beside) == part(f"{beside},multusAnnotation.networkStatus=null") == own
+    assert "--without-multus" in json.dumps(list(part("multusAnnotation.enabled=true").values()))
     assert not part("multusAnnotation.enabled=true,multusAnnotation.networkStatus=false")
     assert not part("multusAnnotation=null")  # as after helm upgrade --reuse-values
     text = json.dumps(list(part("multusAnnotation.enabled=true,driverName=net.example.com,namespace.name=devices").values()))

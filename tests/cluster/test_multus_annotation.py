@@ -2,17 +2,30 @@
 """The annotation of Multus without Multus: the chart's policies, the real scheduler, and a node."""
 
 import contextlib
+import functools
 import json
 import os
 import random
+import subprocess
 
 import pytest
+import yaml
 
 import mprpc
-from annotated_pods import KEY, OF_MULTUS, REQUIRED, TAKEN, annotated_pods, chart, has_limits  # noqa: F401 (a fixture)
+from annotated_pods import (  # noqa: F401 (a fixture)
+    KEY,
+    OF_MULTUS,
+    REQUIRED,
+    TAKEN,
+    annotated_pods,
+    chart,
+    delete_all,
+    has_limits,
+)
 from cluster_netclaim import ACCOUNT
 from controlplane import MERGE_PATCH
-from procs import wait_for
+from helm_chart import helm_path
+from procs import ROOT, wait_for
 from world import HOST, OUTSIDE, ROUTER, reaches
 
 pytestmark = pytest.mark.needs_root
@@ -27,6 +40,7 @@ LAN = {
 }
 BARE = {"name": "bare", "definitions": ["x/other", "bare"]}
 MAC = "02:00:00:aa:bb:cc"
+API = "--api-versions=admissionregistration.k8s.io/v1/MutatingAdmissionPolicy"
 PLUGINS = '["networkdriver.cilium.io"]'
 
 
@@ -107,7 +121,18 @@ def test_later_entry_has_the_default_route(pods):
         ([b, a], "a"),
         ([a | {"default-route": ["10.6.1.1"]}, b], "a"),
     ]:
-        assert way_to(pods.run(entries), "203.0.113.1")[0] == first, entries
+        sandbox = pods.run(entries)
+        assert way_to(sandbox, "203.0.113.1")[0] == first, entries
+
+    # A link that was down has lost its routes, and they come back in any order.
+    for order in "ba", "ab":
+        for name in order:
+            sandbox.ip(f"link set dev {name} down")
+        for name in order:
+            sandbox.ip(f"link set dev {name} up")
+            shown = functools.partial(sandbox.ip, f"route show default dev {name}")
+            wait_for(shown, 10, f"the default route of {name}")
+        assert way_to(sandbox, "203.0.113.1")[0] == "a", order
 
 
 def test_key_that_multus_ignores_is_only_a_warning(pods):
@@ -382,3 +407,31 @@ def test_pod_has_what_multus_would_read_or_is_refused(pods):
         assert node.rows() == []
         pods.cluster.delete_pod(node.namespace, pod["metadata"]["name"])
     assert len(set(outcomes)) == 3 and outcomes.count("started") >= 15, outcomes
+
+
+def test_limits_and_templates_require_nrihookd(cluster):
+    if cluster.minor < 36:
+        pytest.skip("MutatingAdmissionPolicy is stable from Kubernetes 1.36")
+    namespace = cluster.make_namespace()
+    values = {"networks": [{"name": "lan"}], "templateNamespaces": [namespace]}
+    command = helm_path("helm4"), "template", "netclaim", ROOT / "k8s", API
+    command += "--values=-", "--show-only=templates/limits.yaml"
+    text = subprocess.check_output(command, input=json.dumps(values), text=True)
+    policy = [found for found in yaml.safe_load_all(text) if found]
+
+    def required(limit="example.com/vf", template="other"):
+        container = {"name": "main", "image": "none", "resources": {"limits": {limit: "1"}}}
+        claims = [{"name": "link", "resourceClaimTemplateName": template}]
+        pod = {"metadata": {"name": "web"}}
+        pod["spec"] = {"containers": [container], "resourceClaims": claims}
+        made = cluster.ok("POST", f"/api/v1/namespaces/{namespace}/pods?dryRun=All", pod)
+        return made["metadata"].get("annotations", {}).get(REQUIRED)
+
+    cluster.apply(*policy)
+    try:
+        wait_for(lambda: required(template="lan") == PLUGINS, 30, "the policy")
+        assert required(limit="networkdriver.cilium.io/lan") == PLUGINS
+        assert required() is None
+    finally:
+        delete_all(cluster, policy)
+        wait_for(lambda: required(template="lan") is None, 30, "the end of the policy")

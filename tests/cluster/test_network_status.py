@@ -8,6 +8,7 @@ import time
 import pytest
 
 import faults
+from annotated_pods import REQUIRED
 from controlplane import MERGE_PATCH
 from names_netclaim import DRIVER, SECONDS
 from network_status_netclaim import MAC, NETWORKS, STATUS, NetworkStatus, interface
@@ -159,6 +160,29 @@ def test_only_pods_of_netclaim_are_written(part):
 
 
 @pytest.mark.usefixtures("app")
+@pytest.mark.parametrize("more", [[], ["--without-multus"]])
+def test_pod_that_multus_has_left_requires_nrihookd(part, cluster, more):
+    own = f'["{DRIVER}"]'
+    cases = {  # annotations, and the plugins that the pod then requires
+        "left": ({NETWORKS: "lan"}, own),
+        "with-list": ({NETWORKS: "lan", REQUIRED: "[a, b]"}, f'["{DRIVER}", a, b]'),
+        "in-list": ({NETWORKS: "lan", REQUIRED: f"[a, {DRIVER}]"}, f"[a, {DRIVER}]"),
+        "block-style": ({NETWORKS: "lan", REQUIRED: "- a"}, "- a"),
+        "long-list": ({NETWORKS: "lan", REQUIRED: f"[{'a' * 1024}]"}, f"[{'a' * 1024}]"),
+        "plain": ({STATUS: OF_MULTUS}, None),
+    }
+    for name, (annotations, _) in cases.items():
+        part.make_pod(name, annotations, limit="example.com/vf")
+    part.make_pod("waiting", {NETWORKS: "lan"})
+    on_host = {"metadata": {"annotations": {NETWORKS: "lan"}}, "spec": {"hostNetwork": True}}
+    cluster.make_pod(part.namespace, "on-host", **on_host)
+    part.start(more=more)
+    part.settle()
+    for name, (before, after) in (cases | {"waiting": ({}, None), "on-host": ({}, None)}).items():
+        annotations = cluster.pod(part.namespace, name)["metadata"]["annotations"]
+        assert annotations.get(REQUIRED) == (after if more else before.get(REQUIRED)), name
+
+
 def test_another_writer_is_undone_more_and_more_slowly(part):
     part.start()
     part.wait_addresses("app", eth0=[], net1=[FIRST])
@@ -252,6 +276,7 @@ def test_a_standby_writes_only_when_it_leads(part, proxy):
 
 def test_the_account_is_confined_to_one_annotation(part, cluster, app):
     part.make_pod("of-multus", {NETWORKS: "lan"}, limit="example.com/lan.multus")
+    part.make_pod("plain", {}, limit="example.com/vf")
     part.make_pod("labelled", {NETWORKS: "lan"})
     part.patch("pods", "labelled", {"metadata": {"labels": {"app": "db"}}})
 
@@ -266,10 +291,17 @@ def test_the_account_is_confined_to_one_annotation(part, cluster, app):
     def metadata(**fields):
         return {"metadata": fields}
 
-    allowed = metadata(annotations={STATUS: "[]"})
+    allowed, requiring = metadata(annotations={STATUS: "[]"}), {REQUIRED: f'["{DRIVER}"]'}
     owner = {"apiVersion": "v1", "kind": "Pod", "name": "x", "uid": app["metadata"]["uid"]}
     for message, *call in [
         ("only on a pod with a limit", "of-multus/status", allowed),
+        ("only on a pod with a limit", "of-multus/status", metadata(annotations={REQUIRED: "[a]"})),
+        ("only on a pod with a limit", "plain/status", metadata(annotations=requiring)),
+        (
+            "no annotation of a pod but",
+            "of-multus/status",
+            metadata(annotations=requiring | {STATUS: "[]"}),
+        ),
         ("no annotation of a pod but", "app/status", metadata(annotations={STATUS: "", "a": ""})),
         ("no annotation of a pod but", "app/status", metadata(annotations={NETWORKS: "other"})),
         ("no annotation of a pod but", "app/status", metadata(annotations={NETWORKS: None})),

@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 #include "common/record/ip_set.h"
 #include "common/kube/documents/json_shape.h"
 
@@ -386,4 +387,14 @@ int selections_parse(const char *annotation, const char *namespace, struct selec
 char *selection_if_name(const struct selections *s, size_t index)
 {
 	return s->v[index].interface ? xstrdup(s->v[index].interface) : xasprintf("net%zu", index + 1);
+}
+
+bool pod_has_multus_limit(const json_t *pod, const char *driver)
+{
+	JSON_FOR_EACH (container, json_at(pod, "spec", "containers"))
+		JSON_FOR_EACH_MEMBER (resource, amount, json_at(container, "resources", "limits"))
+			if (str_has_suffix(resource, MULTUS_RESOURCE_SUFFIX) &&
+				(!driver || (str_has_prefix(resource, driver) && resource[strlen(driver)] == '/')))
+				return true;
+	return false;
 }

@@ -40,6 +40,9 @@ struct selections {
 	size_t n;
 };
 
+/* Whether the admission policy has given the pod to this driver (NULL: to any). Otherwise the pod is Multus's. */
+bool pod_has_multus_limit(const json_t *pod, const char *driver);
+
 /* namespace is that of networks without one. Appends to *ret, which has nothing new after a failure. ERR_INVALID names
  * the element, or line and column of broken JSON. */
 int selections_parse(const char *annotation, const char *namespace, struct selections *ret, struct err *err);

@@ -375,6 +375,7 @@ def test_target_of_a_migration_sends_nothing(node, guest):
         use.attach()
         assert "UP" not in link_in(use.pod)["flags"] and kinds(node) == []
         assert "as staysDown asks for" in node.statctl("diagnose", "lan-0")
+        assert [record["version"] for record in node.records().values()] == [5]
         (counted,) = json.loads(node.host.ip(f"-json -stats link show {port_of(node)}"))
         assert counted["stats64"]["rx"]["packets"] == 0
         add_machine(use.pod, guest)

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """A pod with `ips` takes only the routes of the network's address pool."""
 
+import contextlib
+
 import pytest
 
+import mprpc
+import netclaim as nc
 from lan_node import NETWORK, LanNode, addresses_of, annotate, pod_named
 from world import LAN_SUBNETS, ROUTER
 
@@ -49,3 +53,25 @@ def test_ipv4_address_in_a_network_with_an_ipv6_route(node):
     node.start_networks(NETWORK | {"ranges": ranges, "routes": routes})
     with with_ips(node) as use:
         assert OWN in addresses_of(use.pod)
+
+
+@pytest.mark.parametrize(
+    ("networks", "older", "starts"),
+    [
+        ("dpdk", True, True),
+        ("infra/fast", True, True),
+        ("dpdk", False, False),
+        ("lan", True, False),
+    ],
+)
+def test_older_pod_needs_no_interface_for_dpdk(node, world, networks, older, starts):
+    """Multus gives a pod no interface for a VF on vfio-pci."""
+    dpdk = {"name": "dpdk", "type": "sriov", "parent": "none", "parameters": {"driver": "vfio-pci"}}
+    both = [NETWORK | {"definitions": ["lan"]}, dpdk | {"definitions": ["dpdk", "infra/fast"]}]
+    node.configure(nc.config({}, []) | {"spec": {"networks": both}})
+    node.start_daemons("netnsd", "dmgr-macvlan", "dmgr-sriov")
+    request = {"podUID": "left", "sandboxID": "left", "podName": "left", "podNamespace": "default"}
+    request |= {"networks": networks, "older": older}
+    refusal = pytest.raises(mprpc.Error, match="has no claim for that")
+    with contextlib.nullcontext() if starts else refusal:
+        node.hook.call("pod.attach", request, [world.pod().fd])
