@@ -12,6 +12,7 @@
 #include "statctl/summary/pod_problems.h"
 
 #define RESULT_IN_PROGRESS "in-progress"
+#define START_MS           60000 /* a younger pod of netclaim that is not ready is starting */
 
 enum {
 	OF_DAEMON_SETS,
@@ -64,33 +65,54 @@ static bool has_unready_daemons(const json_t *daemon_sets)
 	       sum_of(daemon_sets, "desiredNumberScheduled");
 }
 
-static void add_unready_pod(void *nodes, const json_t *pod)
+struct unready_pods {
+	json_t *nodes;
+	bool has_old_pod; /* one that is neither starting nor ending */
+};
+
+static void add_unready_pod(void *ctx, const json_t *pod)
 {
-	if (!object_is_ready(pod) && *text_at(json_object_get(pod, "spec"), "nodeName"))
-		(void)json_array_append_new(
-			nodes, json_string(text_at(json_object_get(pod, "spec"), "nodeName")));
+	const json_t *metadata = json_object_get(pod, "metadata");
+	const char *node = text_at(json_object_get(pod, "spec"), "nodeName");
+	struct unready_pods *unready = ctx;
+	char recently[RFC3339_SIZE];
+
+	if (object_is_ready(pod))
+		return;
+	if (*node)
+		(void)json_array_append_new(unready->nodes, json_string(node));
+	unready->has_old_pod |=
+		strcmp(text_at(metadata, *text_at(metadata, "deletionTimestamp")
+						 ? "deletionTimestamp"
+						 : "creationTimestamp"),
+			rfc3339_format(wall_ms() - START_MS, false, recently)) < 0;
 }
 
 /* The readiness probe of netclaim's pod is `statctl status`. */
-static json_t *judge_daemons(const struct relay_list *sets, const json_t *unready)
+static json_t *judge_daemons(const struct relay_list *sets, const struct relay_list *pods)
 {
 	const int wanted = sum_of(sets->items, "desiredNumberScheduled"),
 		  updated = sum_of(sets->items, "updatedNumberScheduled");
-	cleanup_free char *names = format_names(unready),
+	const struct unready_pods *unready = pods->ctx;
+	const bool is_starting = has_unready_daemons(sets->items) &&
+				 pods->err.kind == ERR_NONE && !unready->has_old_pod;
+	cleanup_free char *names = format_names(unready->nodes),
 			  *update = xasprintf("; an update has reached %d", updated);
 	json_t *part;
 
 	if (sets->err.kind != ERR_NONE)
 		return make_part(RESULT_NOT_CHECKED, "%s", sets->err.message);
-	part = make_part(updated < wanted                   ? RESULT_IN_PROGRESS
+	part = make_part(updated < wanted || is_starting    ? RESULT_IN_PROGRESS
 			 : has_unready_daemons(sets->items) ? RESULT_BAD
 							    : RESULT_GOOD,
 		"ready on %d of %d node%s%s%s%s", sum_of(sets->items, "numberReady"), wanted,
 		plural((size_t)wanted), *names ? ", not on " : "", names,
-		updated < wanted ? update : "");
-	(void)json_object_update_new(part,
-		json_pack("{si si so}", "nodes", wanted, "ready",
-			sum_of(sets->items, "numberReady"), "notReady", json_shared(unready)));
+		updated < wanted ? update
+		: is_starting    ? "; netclaim is starting"
+				 : "");
+	(void)json_object_update_new(part, json_pack("{si si so}", "nodes", wanted, "ready",
+						   sum_of(sets->items, "numberReady"),
+						   "notReady", json_shared(unready->nodes)));
 	return part;
 }
 
@@ -243,7 +265,8 @@ static void add_node_configs(json_t *summary, const struct relay_list *list)
 
 /* --- all of it ---------------------------------------------------------------------------- */
 
-JSON_MASK(generation_mask, {"name", NULL}, {"generation", NULL});
+JSON_MASK(generation_mask, {"name", NULL}, {"generation", NULL}, {"creationTimestamp", NULL},
+	{"deletionTimestamp", NULL});
 JSON_MASK(status_only_mask, {"metadata", &generation_mask}, {"status", NULL});
 JSON_MASK(conditions_mask, {"conditions", NULL});
 JSON_MASK(node_name_mask, {"nodeName", NULL});
@@ -252,7 +275,8 @@ JSON_MASK(readiness_mask, {"metadata", &generation_mask}, {"spec", &node_name_ma
 
 json_t *summary_make(const char *driver_name)
 {
-	json_auto_t *unready = json_array();
+	json_auto_t *unready_nodes = json_array();
+	struct unready_pods unready = {unready_nodes, false};
 	cleanup_free char *events =
 		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
 	cleanup_free char *refusals = xasprintf("%s,reason=AttachFailed", events);
@@ -277,7 +301,7 @@ json_t *summary_make(const char *driver_name)
 		[OF_DAEMON_PODS] = {.path = NULL,
 			.mask = &readiness_mask,
 			.each = add_unready_pod,
-			.ctx = unready},
+			.ctx = &unready},
 		[OF_NODE_CONFIGS] = {.path = NULL, .mask = &readiness_mask},
 		[OF_EVENTS] = {.path = NULL,
 			.mask = pod_problems_event_mask,
@@ -298,8 +322,8 @@ json_t *summary_make(const char *driver_name)
 	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
 	pod_problems_read_refused(&pods);
 	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
-		judge_daemons(&lists[OF_DAEMON_SETS], unready), "rollouts", "networks", "pods",
-		pod_problems_end(&pods));
+		judge_daemons(&lists[OF_DAEMON_SETS], &lists[OF_DAEMON_PODS]), "rollouts",
+		"networks", "pods", pod_problems_end(&pods));
 	unread = &lists[lists[OF_CLAIMS].err.kind != ERR_NONE ? OF_CLAIMS : OF_PENDING].err;
 	if (unread->kind != ERR_NONE)
 		(void)json_object_set_new(json_object_get(summary, "pods"), "notChecked",

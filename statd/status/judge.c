@@ -51,6 +51,9 @@ void judge_config(void *ctx, struct verdict *ret)
 	judge_lacks_of_peers(s, s->cluster.object.is_operators ? &of_networks : &lacks, &lacks);
 	judge_examples(s, &of_networks);
 	query_missing(s, &lacks);
+	if (peer_is_draining(&s->peers.peer[PEER_DRAPLUGIND])) /* the devices are withdrawn already */
+		(void)lacks_add(&lacks, LACK_NOT_REGISTERED, NULL, peer_role_name(PEER_DRAPLUGIND),
+			"draplugind is about to stop");
 	if (lacks.n > 0 || !s->ready) {
 		ret->reason = reason_of(s, n_lasting > 0);
 		ret->may_pass = n_lasting == 0;

@@ -67,7 +67,6 @@ def follow(cluster, workloads):
     options = "--namespace=kube-system", "--values=k8s/lan/values.yaml"
     cluster.run("helm", "upgrade", "netclaim", "k8s", *options)
     cluster.kubectl("delete", "crd", CRD["metadata"]["name"])
-    cluster.kubectl(options[0], "rollout", "status", "daemonset/netclaim", "--timeout=5m")
     cluster.run("helm", "test", "netclaim", options[0], "--logs")
 
 

@@ -9,6 +9,7 @@ import shlex
 import signal
 import subprocess
 import tarfile
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 import yaml
@@ -224,6 +225,26 @@ def test_change_that_breaks_a_network(cluster, upgrade):
     upgrade(LAN)
     cluster.shell(HELM_TEST)
     wait_for(lambda: plugin(cluster, "summary")[0] == 0, 3, "the end of the pods' problems")
+
+
+def test_daemons_that_restart_are_no_problem(cluster):
+    seen = []
+
+    def is_over():
+        status, printed = plugin(cluster, "summary -o json")
+        seen.append(summary := json.loads(printed))
+        assert status == 0, summary
+        assert [(n["offering"], n.get("problem")) for n in summary["networks"]] == [(2, None)]
+        return rollout.done()
+
+    cluster.kubectl("-n=kube-system", "rollout", "restart", "ds/netclaim")
+    with ThreadPoolExecutor() as pool:
+        rollout = pool.submit(cluster.shell, "kubectl -n kube-system rollout status ds/netclaim")
+        helm_test = pool.submit(cluster.shell, HELM_TEST)
+        wait_for(is_over, 300, lambda: seen[-1])
+        assert "serving: pods with claims can start" in helm_test.result()
+    assert "in-progress" in {summary["daemons"]["result"] for summary in seen}
+    assert is_over() and seen[-1]["daemons"]["result"] == "good"
 
 
 def test_status_and_report(cluster):
