@@ -174,10 +174,27 @@ static bool names_parameter(const struct err *err)
 	return parameter_find(path, &outer) != NULL;
 }
 
-void advise_on_parameter(struct err *err)
+/* Whether the row has its MTU from the field mtu of a network. */
+static bool has_mtu_of_network(const struct statd *s, const struct alloc_row *row)
 {
-	if (err->kind == ERR_INVALID && names_parameter(err))
-		(void)err_advise(err, CURE_OF_SETTING);
+	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks)
+		if (str_equal(network->name, row->logical_pool))
+			return !config_interface(network->pool.parameters)->mtu.set &&
+			       strlist_has(&learnt_of(row->config)->of_pool, "interface.mtu");
+	return false;
+}
+
+void advise_on_parameter(const struct goal *g, const struct allocation *a, struct err *err)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct err given = *err;
+
+	if (err->kind != ERR_INVALID || !names_parameter(err))
+		return;
+	if (str_has_prefix(given.message, "interface.mtu") && has_mtu_of_network(g->s, row))
+		(void)err_set(err, given.kind, "network %s: %s", row->logical_pool,
+			given.message + strlen("interface."));
+	(void)err_advise(err, CURE_OF_SETTING);
 }
 
 void attach_failed(
@@ -185,7 +202,7 @@ void attach_failed(
 {
 	struct err wrapped = *err;
 
-	advise_on_parameter(&wrapped);
+	advise_on_parameter(g, a, &wrapped);
 	if (what)
 		(void)err_locate(&wrapped, "%s", what);
 	(void)err_locate(&wrapped, "device %s", allocation_row(g, a)->device_name);

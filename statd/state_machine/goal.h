@@ -49,8 +49,8 @@ void allocation_changes_status(struct allocation *a, unsigned delay_ms);
 
 /* Adds a failure. The goal's error has the kind of the first one, and all messages. */
 void goal_fail(struct goal *g, const struct err *err);
-/* Adds the cure if a daemon has refused a parameter. */
-void advise_on_parameter(struct err *err);
+/* If a daemon has refused a parameter, names it as the user wrote it, and adds the cure. */
+void advise_on_parameter(const struct goal *g, const struct allocation *a, struct err *err);
 /* As goal_fail(), for one device of an attach. what: the step that failed; NULL: the message names it. */
 void attach_failed(
 	struct goal *g, struct allocation *a, const struct err *err, const char *what);

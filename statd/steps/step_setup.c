@@ -74,7 +74,7 @@ static void on_prepared(struct goal *g, struct allocation *a, const struct err *
 	else if (take_device(g, a, result, &wrapped) >= 0)
 		return;
 	a->is_repeating = false;
-	advise_on_parameter(&wrapped);
+	advise_on_parameter(g, a, &wrapped);
 	(void)err_locate(&wrapped, "preparing device %s", allocation_row(g, a)->device_name);
 	goal_fail(g, &wrapped);
 }

@@ -8,7 +8,9 @@ import subprocess
 
 import pytest
 
+import mprpc
 import small_kernel
+from lan_node import LanNode
 from planning_node import BRIDGE, JUMBO, SMALL, UNPLUGGED, PlanningNode, config_of
 from procs import BUILD, STATD_USER, children_of, wait_for
 from world import LAN_SUBNETS, ROUTER, UPLINK, configure
@@ -266,3 +268,13 @@ def test_pod_starts_if_and_only_if_the_plan_accepts_its_network(node, seed):
         assert planned[name]["result"] == ("bad" if done.returncode else "good"), said
         if not done.returncode:
             assert node.why_unavailable(name) is None, said
+
+
+@pytest.mark.parametrize(
+    ("own", "field"), [(None, "network lan: mtu"), ({"interface": {"mtu": 9001}}, "interface.mtu")]
+)
+def test_pod_names_the_mtu_as_it_was_written(procs, rundir, world, own, field):
+    node = LanNode(procs, rundir, world)
+    node.start_networks(LAN | {"mtu": 9000})
+    with pytest.raises(mprpc.Error, match=f"{field}: 900. is more"), node.use("lan-0", own):
+        pass
