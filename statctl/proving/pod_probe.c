@@ -15,10 +15,12 @@
 
 #define MARK_PREFIX "netclaim:" /* of the link's alias: common/manager/origin/link_mark.h */
 
-#define MAX_HOSTS    4
-#define WAIT_MS      200 /* for one answer */
-#define FIRST_TRIES  15  /* a switch or a VF may need a moment for a new MAC address */
-#define LATER_TRIES  3   /* once the host is known to exist */
+#define MAX_HOSTS   4
+#define WAIT_MS     200 /* for one answer */
+#define FIRST_TRIES 15  /* a switch or a VF may need a moment for a new MAC address */
+#define CONFIRM_MS                                                                             \
+	7000 /* the kernel asks a neighbor that has made itself known only after 5 s */
+#define LATER_TRIES  3 /* once the host is known to exist */
 #define SEARCH_TRIES 2
 #define SMALL_PACKET 68 /* every link carries it */
 
@@ -113,27 +115,25 @@ static uint32_t find_largest(struct pinging *p, uint32_t mtu)
 	return passes;
 }
 
-static bool is_neighbor(struct nl *nl, int ifindex, const struct ip_prefix *host)
-{
-	struct neighbor_entry entry;
-	struct err err;
-
-	return nl_neighbor_get(nl, ifindex, host, &entry, &err) == 0 && entry.is_reachable;
-}
-
 /* Many routers answer ARP but no ping. */
 static json_t *probe_host(struct nl *nl, const struct link_info *link,
 	const struct ip_prefix *host, bool tries_full_size, struct err *err)
 {
+	const uint64_t end_ms = now_ms() + CONFIRM_MS;
 	struct pinging p = {.host = *host};
+	struct neighbor_entry entry = {0};
+	struct err ignored;
 	bool answers = false, is_known = false;
 	json_t *result = NULL;
 
 	if (open_pinging(link, &p, err) == 0) {
-		for (int i = 0; i < FIRST_TRIES && !answers && !is_known && !p.is_filtered;
+		for (int i = 0; !answers && !is_known && !p.is_filtered &&
+				(i < FIRST_TRIES || (*entry.mac && now_ms() < end_ms));
 			i++) {
 			answers = ping_once(&p, SMALL_PACKET);
-			is_known = is_neighbor(nl, link->ifindex, host);
+			is_known = nl_neighbor_get(nl, link->ifindex, host, &entry, &ignored) ==
+					   0 &&
+				   entry.is_reachable;
 		}
 		answers = answers || (is_known && ping(&p, SMALL_PACKET, LATER_TRIES));
 		result = json_pack("{ss sb sb sb so*}", "address", ip_address_text(host).s,

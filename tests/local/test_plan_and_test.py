@@ -163,6 +163,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
         "alone": {"subnet": "fd00:26::/64"},
     }
     networks = {name: fields | {"name": name} for name, (fields, _) in mistakes.items()} | healthy
+    networks["walled"] = {"subnet": "10.27.0.0/24", "ingress": [{"ports": [{"port": 80}]}]}
     networks = [LAN, *named(networks), {"name": "dns", "address": "192.168.1.53/24"}]
     try:
         status, printed = plugin(cluster, f"plan {write_values(cluster, networks)}")
@@ -177,6 +178,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     assert status == 4, printed
     for name, (_, cause) in mistakes.items():
         assert cause in failed[name], failed
+    assert "walled" not in failed, failed  # its pods answer ARP, but no ping
     assert "fixed address" in reasons_by_network(printed, "not-checked")["dns"]
     for row in json.loads(printed)["tests"]:
         if row["network"] in ("lan", *healthy):
