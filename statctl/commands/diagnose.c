@@ -6,6 +6,8 @@
 #include "statctl/diagnosis/device_diagnosis.h"
 #include "statctl/output/titles.h"
 
+#define READ_MS 4000 /* so that the command also ends within five seconds if statd hangs */
+
 static bool is_named_by(const struct alloc_row *row, const char *name)
 {
 	return filter_object(name, row->claim_namespace, row->pod_name, row->pod_uid) ||
@@ -162,6 +164,7 @@ int run_diagnose(struct statctl *s, const struct request *request, struct err *e
 	}
 	if (diagnosed_peer_parse(request->operands + 1, &peer, err) < 0)
 		return RUN_USAGE;
+	s->limit_ms = READ_MS;
 	if (statctl_call(s, API_TABLE_LIST, &allocations, &node.rows, err) == 0 &&
 		statctl_call(s, API_TABLE_LIST, &devices, &node.devices, err) == 0 &&
 		statctl_call(s, API_POOLS, NULL, &node.pools, err) == 0 &&

@@ -161,9 +161,11 @@ int statctl_call(struct statctl *s, enum api_method method, const void *request,
 
 	if (ensure_connection(s, err) < 0)
 		return -1;
-	(void)rpc_start(&s->loop, s->conn, method, request ? request : &none, NULL, 0, on_answer, &a);
+	(void)rpc_start(&s->loop, s->conn, method, request ? request : &none, NULL, s->limit_ms, on_answer, &a);
 	while (!a.came)
 		(void)uv_run(&s->loop, UV_RUN_ONCE);
+	if (a.failed && err->kind == ERR_DEADLINE && s->limit_ms)
+		(void)err_advise(err, "If statd stays silent, restart it: in a cluster, delete netclaim's pod on this node.");
 	return a.failed ? -1 : 0;
 }
 

@@ -14,6 +14,7 @@ struct statctl {
 	struct rpc_conn *conn; /* NULL: not connected */
 	char lost[ERR_MESSAGE_MAX]; /* reason why the connection was lost */
 	const struct watcher *watcher;
+	uint64_t limit_ms; /* for statctl_call(); 0: the deadline of the method */
 };
 
 /* Does not connect yet. runtime_dir is borrowed. */

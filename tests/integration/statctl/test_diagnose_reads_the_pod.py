@@ -312,13 +312,20 @@ def test_many_interfaces_are_checked_at_once(node):
         assert found["router"].count("bad: ") == 6 and set(found) <= {"router", "server", "route"}
 
 
-@pytest.mark.parametrize("daemon", ["dmgr-macvlan", "netnsd"])
-def test_daemon_that_hangs_ends_the_diagnosis(node, daemon):
-    """statd's own deadline answers; each call to a daemon has a longer one."""
+@pytest.mark.parametrize(
+    ("daemon", "cause"),
+    [
+        ("dmgr-macvlan", "dmgr-macvlan or netnsd does not answer"),
+        ("netnsd", "dmgr-macvlan or netnsd does not answer"),
+        ("statd", "If statd stays silent, restart it"),
+    ],
+)
+def test_daemon_that_hangs_ends_the_diagnosis(node, daemon, cause):
+    """Only the deadline of the diagnosis has these messages. Each call has a longer one."""
     with web(node):
         node.running(daemon).suspend()
         done = node.run_statctl("diagnose", "web")
-        assert done.returncode == 1 and "dmgr-macvlan or netnsd does not answer" in done.stderr
+        assert done.returncode == 1 and cause in done.stderr
         node.running(daemon).resume()
         assert not checks_of(node)
 
