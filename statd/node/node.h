@@ -68,13 +68,15 @@ struct goals {
 	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
 	struct retries retries;
 	struct inspection *inspections;
-	struct retry lease_alarm; /* runs while nothing renews a lease: leases.c */
+	struct retry lease_alarm; /* runs while nothing renews a lease: renewals.c */
+	struct retry lease_end_alarm; /* at the end of the first lease */
 };
 
 struct offer {
 	uv_timer_t timer;
 	/* now_ms() from which draplugind, or nrihookd, counts as away; 0: it is registered */
 	uint64_t kubelet_away_ms, runtime_away_ms;
+	uint64_t unready_ms; /* the same for a statd that is not ready yet */
 	bool is_open; /* slices are published */
 };
 

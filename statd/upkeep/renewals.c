@@ -5,6 +5,7 @@
 #include "statd/upkeep/settle.h"
 
 #define DAEMON_WAIT_MS 10000 /* a daemon that restarts is back by then */
+#define END_WAIT_MS    2000  /* ipam-dhcp has reported the end of a lease by then */
 
 static bool has_dhcp_daemons(const struct statd *s)
 {
@@ -60,6 +61,36 @@ void renewals_soon(struct statd *s, const char *claim_uid)
 	renew_leases(s, claim_uid);
 }
 
+/* A lease that has ended without a report has an ipam-dhcp that hangs. The renewal then fails, and ends the lease. */
+static void on_end_alarm(struct retry *alarm)
+{
+	struct statd *s = container_of(alarm, struct statd, goals.lease_end_alarm);
+
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		const struct rec_int left = lease_seconds_left(row);
+
+		if (!left.set || !lease_can_be_renewed(s, row) ||
+			config_withholds_lease(row->config))
+			continue;
+		if (left.v == 0)
+			renew_leases(s, row->claim_uid);
+		else
+			renewals_await_end(s, row);
+	}
+}
+
+void renewals_await_end(struct statd *s, const struct alloc_row *row)
+{
+	const struct rec_int left = lease_seconds_left(row);
+	const uint64_t delay_ms = (uint64_t)left.v * 1000 + END_WAIT_MS;
+	struct retry *alarm = &s->goals.lease_end_alarm;
+
+	alarm->run = on_end_alarm;
+	if (left.v > 0 && !s->stopping &&
+		(!alarm->is_waiting || alarm->due_ms > now_ms() + delay_ms))
+		retry_in(&s->goals.retries, alarm, delay_ms);
+}
+
 void renewal_end(struct goal *g, struct allocation *a, const struct err *err)
 {
 	/* read first: a lease that ends during lease_set_renewal() must get its alarm too */
@@ -68,6 +99,8 @@ void renewal_end(struct goal *g, struct allocation *a, const struct err *err)
 	lease_set_renewal(g, a, err);
 	if (err && left.v > 0 && left.set)
 		set_lease_alarm(g->s, (uint64_t)left.v * 1000);
+	else if (!err)
+		renewals_await_end(g->s, allocation_row(g, a));
 }
 
 void renewals_note(const struct statd *s, struct strlist *to)

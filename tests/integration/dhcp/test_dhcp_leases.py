@@ -244,6 +244,22 @@ def test_repair_after_the_end_of_the_lease(node, world, rundir, monkeypatch):
 
 
 @with_clock
+def test_lease_ends_while_ipam_dhcp_hangs(node, rundir, monkeypatch):
+    node.serve()
+    node.start_networks(BY_DHCP)
+    clock = restart_with_clock(node, rundir, monkeypatch, "statd")
+    with db_0(node) as use:
+        address = addresses_of(use.pod)
+        wait_for(lambda: "is renewed before" in node.statctl("diagnose", "db-0"), 10, "the lease")
+        node.running("ipam-dhcp").suspend()
+        clock.jump(3700)
+        clock.let_pass(3700)
+        wait_for(lambda: kinds(node) == ["no-lease"] and not addresses_of(use.pod), 10, "the end")
+        node.running("ipam-dhcp").resume()
+        wait_for(lambda: not kinds(node) and addresses_of(use.pod) == address, 20, node.rows)
+
+
+@with_clock
 @pytest.mark.slow
 def test_lease_that_nothing_renews(node, rundir, monkeypatch):
     """The chart removes both daemons with the last network that has dhcp."""
