@@ -305,6 +305,14 @@ static int read_addresses(
 	return 0;
 }
 
+/* The rules must not depend on the order in which the links were made. */
+static int compare_addresses(const void *a, const void *b)
+{
+	const struct link_address *x = a, *y = b;
+
+	return memcmp(x->local.bytes, y->local.bytes, sizeof(x->local.bytes));
+}
+
 int answer_marks_add(struct nft *nft, const struct strlist *addresses, const char *input,
 	int after_priority, struct err *err)
 {
@@ -316,6 +324,10 @@ int answer_marks_add(struct nft *nft, const struct strlist *addresses, const cha
 	};
 	const int rc = read_addresses(addresses, families, err);
 
+	ARRAY_FOR_EACH (struct family, f, families, ARRAY_SIZE(families))
+		if (f->addresses.n > 1)
+			qsort(f->addresses.v, f->addresses.n, sizeof(*f->addresses.v),
+				compare_addresses);
 	if (rc == 0 && families[0].addresses.n + families[1].addresses.n > 0) {
 		add_hooks(nft, after_priority);
 		add_family(&families[0], input);

@@ -40,7 +40,8 @@ class Node:
             os.chown(directory / path, uid, gid)
         SysfsTree(directory / "sys")
         self.places = {**{name: str(directory / path) for name, path in DIRECTORIES.items()},
-                       "sysfs-root": str(directory / "sys"), "proc-sys-net-dir": "/proc/sys/net"}
+                       "sysfs-root": str(directory / "sys"), "proc-sys-net-dir": "/proc/sys/net",
+                       "proc-self-net": "/proc/self/net"}
         self.listeners = {path: listen(str(directory / path)) for path in SOCKETS}
         for path in SOCKETS:
             os.chmod(directory / path, 0o660)
