@@ -6,16 +6,20 @@
 #include "common/base/log.h"
 #include "common/manager/inventory/device_list.h"
 #include "common/manager/manager.h"
+#include "common/record/mp.h"
 
 int manager_state_open(
 	const struct manager_ops *ops, const struct device *device, void *ret, struct err *err)
 {
-	json_t *tree = packed_open(device->state);
-	const int rc = rec_decode(ops->state, tree, REC_LENIENT, "state", NULL, ret, err);
+	json_auto_t *tree = NULL;
 
-	json_decref(tree);
-	if (rc < 0 || ops->check_state(ret, device->name, err) == 0)
-		return rc;
+	/* the slower way names the field with "state" in front */
+	if (!device->state || rec_unpack(ops->state, &(struct mp_cursor){device->state->bytes}, ret, err) < 0) {
+		tree = packed_open(device->state);
+		return rec_decode(ops->state, tree, REC_LENIENT, "state", NULL, ret, err);
+	}
+	if (ops->check_state(ret, device->name, err) == 0)
+		return 0;
 	rec_fini(ops->state, ret);
 	return -1;
 }

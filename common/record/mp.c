@@ -411,7 +411,7 @@ static void put_real(struct buf *out, double v)
 	(void)msgpack_pack_double(&pk, v);
 }
 
-static void put_text(struct buf *out, const char *text, size_t len)
+void mp_put_text_part(struct buf *out, const char *text, size_t len)
 {
 	msgpack_packer pk = packer(out);
 
@@ -421,7 +421,7 @@ static void put_text(struct buf *out, const char *text, size_t len)
 
 void mp_put_text(struct buf *out, const char *text)
 {
-	put_text(out, text, strlen(text));
+	mp_put_text_part(out, text, strlen(text));
 }
 
 void mp_put_list(struct buf *out, size_t elements)
@@ -494,7 +494,7 @@ void mp_encode(const json_t *tree, struct buf *out)
 			mp_encode(value, out);
 		break;
 	case JSON_STRING:
-		put_text(out, json_string_value(tree), json_string_length(tree));
+		mp_put_text_part(out, json_string_value(tree), json_string_length(tree));
 		break;
 	case JSON_INTEGER: mp_put_int(out, json_integer_value(tree)); break;
 	case JSON_REAL: put_real(out, json_real_value(tree)); break;

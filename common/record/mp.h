@@ -127,6 +127,7 @@ void mp_put_null(struct buf *out);
 void mp_put_bool(struct buf *out, bool v);
 void mp_put_int(struct buf *out, int64_t v);
 void mp_put_text(struct buf *out, const char *text);
+void mp_put_text_part(struct buf *out, const char *text, size_t len);
 void mp_put_list(struct buf *out, size_t elements);
 void mp_put_map(struct buf *out, size_t pairs);
 
@@ -140,3 +141,6 @@ void mp_encode(const json_t *tree, struct buf *out);
 /* mp_json.c: appends the next value to out as compact JSON text. Texts that are not UTF-8 become
  * null. */
 void mp_put_json(struct mp_cursor *c, struct buf *out);
+/* The reverse, into an empty out, whose bytes then have passed both checks. Returns false for all but the usual results of
+ * mp_put_json(): for white space, an escape, a fraction or a mistake. Jansson reads those, but takes three times as long. */
+bool mp_from_compact_json(const char *text, size_t len, struct buf *out);

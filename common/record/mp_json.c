@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* MessagePack into the text of JSON (RFC 8259), without a tree in between. */
+/* MessagePack into the text of JSON (RFC 8259) and back, without a tree in between. */
 #include "common/record/mp.h"
 
 static void put_quoted(struct buf *out, struct mp_text text)
@@ -65,4 +65,97 @@ void mp_put_json(struct mp_cursor *c, struct buf *out)
 	case MP_INVALID:
 	default: buf_puts(out, "null"); break;
 	}
+}
+
+/* --- back --------------------------------------------------------------------------------- */
+
+#define MAX_DIGITS 18 /* any such number is an int64_t */
+
+struct compact_text {
+	const char *at, *end;
+	struct buf *out;
+};
+
+static bool take_word(struct compact_text *t, const char *word)
+{
+	const size_t len = strlen(word);
+
+	if ((size_t)(t->end - t->at) < len || memcmp(t->at, word, len) != 0)
+		return false;
+	t->at += len;
+	return true;
+}
+
+static bool take_plain_text(struct compact_text *t)
+{
+	const char *begin;
+
+	if (!take_word(t, "\""))
+		return false;
+	for (begin = t->at; t->at < t->end && *t->at != '"'; t->at++)
+		if (*t->at == '\\' || (unsigned char)*t->at < ' ')
+			return false;
+	mp_put_text_part(t->out, begin, (size_t)(t->at - begin));
+	return take_word(t, "\"");
+}
+
+static bool take_integer(struct compact_text *t)
+{
+	const bool is_negative = take_word(t, "-");
+	const char *begin = t->at;
+	int64_t n = 0;
+
+	while (t->at < t->end && t->at - begin < MAX_DIGITS && *t->at >= '0' && *t->at <= '9')
+		n = n * 10 + (*t->at++ - '0');
+	mp_put_int(t->out, is_negative ? -n : n);
+	return t->at == begin + 1 || (t->at > begin && *begin != '0');
+}
+
+static bool take_value(struct compact_text *t, unsigned depth);
+
+/* The header needs the count, so it is written last and moved to the front. */
+static bool take_elements(struct compact_text *t, bool is_map, unsigned depth)
+{
+	const size_t begin = t->out->len;
+	size_t n = 0, end;
+	char header[5];
+
+	for (; !take_word(t, is_map ? "}" : "]"); n++)
+		if ((n > 0 && !take_word(t, ",")) ||
+			(is_map && !(take_plain_text(t) && take_word(t, ":"))) ||
+			!take_value(t, depth + 1))
+			return false;
+	end = t->out->len;
+	(is_map ? mp_put_map : mp_put_list)(t->out, n);
+	n = t->out->len - end;
+	memcpy(header, t->out->data + end, n);
+	memmove(t->out->data + begin + n, t->out->data + begin, end - begin);
+	memcpy(t->out->data + begin, header, n);
+	return true;
+}
+
+static bool take_value(struct compact_text *t, unsigned depth)
+{
+	if (t->at == t->end || depth == MP_MAX_DEPTH)
+		return false;
+	switch (*t->at) {
+	case '"': return take_plain_text(t);
+	case '{':
+	case '[': return take_elements(t, *t->at++ == '{', depth);
+	case 't': mp_put_bool(t->out, true); return take_word(t, "true");
+	case 'f': mp_put_bool(t->out, false); return take_word(t, "false");
+	case 'n': mp_put_null(t->out); return take_word(t, "null");
+	default: return take_integer(t);
+	}
+}
+
+bool mp_from_compact_json(const char *text, size_t len, struct buf *out)
+{
+	struct compact_text t = {text, text + len, out};
+	struct mp_scan scan = {0};
+	struct err ignored;
+
+	return take_value(&t, 0) && t.at == t.end &&
+	       mp_scan(&scan, out->data, out->len, out->len, &ignored) > 0 &&
+	       mp_check(out->data, out->len, &ignored) == 0;
 }

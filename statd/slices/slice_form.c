@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Every string below "capacity" or "counters" is taken for a quantity if it reads as one, which costs nothing
- * where it is none. One device at a time is brought into its normal form: the digest of a slice is
- * the hash of its devices' hashes in order, and of the rest.
+ * where it is none. The digest of a slice is the hash of its devices' hashes in order, and of the rest. A slice has no
+ * numbers with a fraction.
  */
 #include "statd/slices/slice_form.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "common/base/hash.h"
@@ -17,17 +16,22 @@
 /* Deeper than any field of a slice. What is below is not compared, but counts as something. */
 #define MAX_DEPTH 16
 
-static json_t *normal_text(const json_t *node)
+/* A digest is never 0, which stands for a value that has nothing in it. */
+static uint64_t combine(uint64_t a, uint64_t b)
 {
-	char text[QUANTITY_MAX_TEXT + 16];
+	const uint64_t both[] = {a, b}, digest = hash_bytes_64(both, sizeof(both));
+
+	return digest ? digest : 1;
+}
+
+static uint64_t digest_of_text(const json_t *node, bool may_be_quantity)
+{
 	struct quantity quantity;
 	struct err err;
 
-	if (quantity_parse(json_string_value(node), &quantity, &err) < 0)
-		return json_incref((json_t *)(uintptr_t)node);
-	(void)snprintf(text, sizeof(text), "#%" PRIu64 ".%09" PRIu32, quantity.whole,
-		quantity.nanos);
-	return json_string(text);
+	if (may_be_quantity && quantity_parse(json_string_value(node), &quantity, &err) == 0)
+		return combine(JSON_STRING, combine(quantity.whole, quantity.nanos));
+	return combine(JSON_STRING, hash_bytes_64(json_string_value(node), json_string_length(node)));
 }
 
 static bool has_quantities(const char *member)
@@ -35,47 +39,37 @@ static bool has_quantities(const char *member)
 	return strcmp(member, "capacity") == 0 || strcmp(member, "counters") == 0;
 }
 
-/* A new reference; NULL if nothing is in it. */
-static json_t *normal_form(const json_t *node, bool quantities, unsigned depth)
+/* The digests of an object's members are added up, so their order does not count. */
+static uint64_t digest_of_value(const json_t *node, bool quantities, unsigned depth)
 {
-	json_auto_t *form = NULL;
+	uint64_t all = 0, one;
 
 	if (!node || json_is_null(node))
-		return NULL;
-	if (quantities && json_is_string(node))
-		return normal_text(node);
-	if (!json_is_object(node) && !json_is_array(node))
-		return json_incref((json_t *)(uintptr_t)node);
-	if (depth == MAX_DEPTH)
-		return json_true();
-	form = json_is_object(node) ? json_object() : json_array();
+		return 0;
+	if (json_is_string(node))
+		return digest_of_text(node, quantities);
+	if (depth == MAX_DEPTH || (!json_is_object(node) && !json_is_array(node)))
+		return combine(json_typeof(node), (uint64_t)json_integer_value(node));
 	JSON_FOR_EACH_MEMBER (key, value, node) {
-		if (strcmp(key, "timeAdded") == 0)
-			continue; /* of a taint; the server sets it where it is missing */
-		/* Jansson adds nothing for NULL */
-		(void)json_object_set_new(form, key, normal_form(value, quantities || has_quantities(key), depth + 1));
+		one = digest_of_value(value, quantities || has_quantities(key), depth + 1);
+		/* the server sets timeAdded of a taint where it is missing */
+		if (one && strcmp(key, "timeAdded") != 0)
+			all += combine(hash_bytes_64(key, strlen(key)), one);
 	}
 	JSON_FOR_EACH (value, node)
-		(void)json_array_append_new(form, normal_form(value, quantities, depth + 1));
-	return json_object_size(form) + json_array_size(form) > 0 ? take_ptr(form) : NULL;
+		if ((one = digest_of_value(value, quantities, depth + 1)))
+			all = combine(all, one);
+	return all ? combine(json_typeof(node), all) : 0;
 }
 
 static uint64_t digest_of(const json_t *node)
 {
-	json_auto_t *form = normal_form(node, false, 0);
-	cleanup_free char *text =
-		form ? json_dumps(form, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENCODE_ANY) : NULL;
-	uint64_t digest = text ? hash_bytes_64(text, strlen(text)) : 0;
-
-	return digest ? digest : 1;
+	return combine(0, digest_of_value(node, false, 0));
 }
 
 static uint64_t add(uint64_t digest, const json_t *node)
 {
-	const uint64_t both[] = {digest, digest_of(node)};
-
-	digest = hash_bytes_64(both, sizeof(both));
-	return digest ? digest : 1;
+	return combine(digest, digest_of(node));
 }
 
 uint64_t slice_digest(const json_t *object)

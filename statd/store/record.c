@@ -266,7 +266,7 @@ static void unset_empty_shares(struct claim_record *record)
 }
 
 /* The last line: what follows the last end of a line that has anything behind it. */
-static json_t *load_version(const struct buf *text, json_error_t *where)
+static struct mp_text last_version(const struct buf *text)
 {
 	size_t end = text->len, begin;
 
@@ -274,19 +274,27 @@ static json_t *load_version(const struct buf *text, json_error_t *where)
 		end--;
 	for (begin = end; begin > 0 && text->data[begin - 1] != '\n';)
 		begin--;
-	return json_loadb(text->data + begin, end - begin,
-		JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, where);
+	return (struct mp_text){text->data + begin, end - begin};
+}
+
+static int decode_version(struct mp_text line, struct claim_record *ret, struct err *err)
+{
+	cleanup_buf struct buf packed = BUF_INIT;
+	json_auto_t *tree = NULL;
+	json_error_t where;
+
+	if (mp_from_compact_json(line.v, line.len, &packed))
+		return rec_unpack(&rec_claim_record, &(struct mp_cursor){(uint8_t *)packed.data}, ret, err);
+	tree = json_loadb(line.v, line.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &where);
+	if (!tree)
+		return err_set(err, ERR_INVALID, "its last line: %s", where.text);
+	return rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err);
 }
 
 static int parse_record(
 	const struct buf *text, const char *uid, struct claim_record *ret, struct err *err)
 {
-	json_error_t where;
-	json_auto_t *tree = load_version(text, &where);
-
-	if (!tree)
-		return err_set(err, ERR_INVALID, "its last line: %s", where.text);
-	if (rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err) < 0)
+	if (decode_version(last_version(text), ret, err) < 0)
 		return -1;
 	unset_empty_shares(ret);
 	if (strcmp(ret->uid, uid) == 0)

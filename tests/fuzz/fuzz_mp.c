@@ -37,6 +37,21 @@ static void check_round_trip(const json_t *tree)
 	json_decref(again);
 }
 
+/* What the quick reader of JSON takes, jansson reads as the same value. */
+static void check_compact_json(const char *text, size_t len)
+{
+	cleanup_buf struct buf quick = BUF_INIT, usual = BUF_INIT;
+	json_t *tree;
+
+	if (!mp_from_compact_json(text, len, &quick))
+		return;
+	tree = json_loadb(text, len, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES, NULL);
+	assert(tree);
+	mp_encode(tree, &usual);
+	assert(quick.len == usual.len && memcmp(quick.data, usual.data, quick.len) == 0);
+	json_decref(tree);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct mp_scan whole = {0}, by_bytes = {0};
@@ -45,6 +60,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	json_t *tree;
 	int r = mp_scan(&whole, data, size, RPC_MAX_MESSAGE, &err);
 
+	check_compact_json((const char *)data, size);
 	assert(scan_by_bytes(data, size, &by_bytes) == r);
 	if (r <= 0)
 		return 0;

@@ -315,6 +315,36 @@ START_TEST(test_random)
 }
 END_TEST
 
+static const struct {
+	const char *text;
+	bool is_taken;
+} compact[] = {
+	{"{\"a\":[0,-7,true,false,null,\"\xc3\xa4\"],\"b\":{}}", true},
+	{"[0,1,2,3,4,5,6,7,8,9,0,1,2,3,4,5,6]", true},
+	{"999999999999999999", true},
+	{"9999999999999999999", false},
+	{"", false}, {"-", false}, {"01", false}, {"1.5", false}, {"tru", false},
+	{"[1,]", false}, {"[,1]", false}, {"[1 ]", false}, {"[1", false}, {"{}{}", false},
+	{"{1:2}", false}, {"{\"a\"2}", false}, {"{\"a\":1,\"a\":2}", false},
+	{"\"a", false}, {"\"\\n\"", false}, {"\"\n\"", false}, {"\"\xff\"", false},
+	{"[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]", false},
+};
+
+START_TEST(test_compact_json)
+{
+	const char *text = compact[_i].text;
+	cleanup_buf struct buf quick = BUF_INIT, usual = BUF_INIT;
+	json_auto_t *tree = json_loads(text, JSON_DECODE_ANY, NULL);
+
+	ck_assert_msg(mp_from_compact_json(text, strlen(text), &quick) == compact[_i].is_taken, "%s", text);
+	if (!compact[_i].is_taken)
+		return;
+	mp_encode(tree, &usual);
+	ck_assert_uint_eq(quick.len, usual.len);
+	ck_assert_mem_eq(quick.data, usual.data, usual.len);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("mp");
@@ -327,6 +357,7 @@ int main(void)
 	tcase_add_test(tc, test_cursor);
 	tcase_add_test(tc, test_many_keys);
 	tcase_add_test(tc, test_random);
+	tcase_add_loop_test(tc, test_compact_json, 0, (int)ARRAY_SIZE(compact));
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);
 }
