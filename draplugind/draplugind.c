@@ -4,7 +4,7 @@
  *
  *	rpc           first: only statd knows the driver's name and whether the node is ready
  *	dra           once the name is known
- *	registration  once the name is known; begins when statd is ready, and does not begin again
+ *	registration  once the name is known; a call that comes before statd is ready waits
  *
  * At the end, after --drain, the kubelet's sockets go first, so that nothing new comes in, then the
  * conversation with statd when its last call is answered. The loop is empty when both are
@@ -90,6 +90,8 @@ static void configure(struct draplugind *d, const struct front_hello_result *set
 	registration_init(&d->registration, &d->loop, &d->files, d->options->kubelet_dir,
 		settings, &dra_service, &d->dra, &events, d);
 	d->configured = true;
+	if (!d->daemon.stopping)
+		registration_start(&d->registration);
 }
 
 static int on_hello(void *ctx, const void *result, struct err *err UNUSED)
@@ -115,8 +117,6 @@ static void on_ready(void *ctx)
 	struct draplugind *d = ctx;
 
 	dra_rpc_resume(&d->rpc);
-	if (!d->daemon.stopping)
-		registration_start(&d->registration);
 }
 
 static void on_expected(
@@ -247,7 +247,7 @@ void draplugind_init(struct draplugind *d)
 	d->drain.data = d;
 	watch_child(d);
 	dra_rpc_start(&d->rpc, &d->loop);
-	on_state(d, "waiting", "for statd to be ready");
+	on_state(d, "waiting", "for statd to have a configuration");
 }
 
 void draplugind_fini(struct draplugind *d)

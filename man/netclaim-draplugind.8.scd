@@ -10,10 +10,10 @@ netclaim-draplugind - register netclaim with the kubelet and prepare claims for 
 
 # DESCRIPTION
 
-*draplugind* is the daemon of netclaim that talks to the kubelet. When *netclaim-statd*(8) is
-ready, draplugind registers netclaim with the kubelet as a plugin for dynamic resource
+*draplugind* is the daemon of netclaim that talks to the kubelet. When *netclaim-statd*(8) has
+its configuration, draplugind registers netclaim with the kubelet as a plugin for dynamic resource
 allocation (DRA). It serves the versions v1 and v1beta1 of the kubelet's DRA API, and calls
-statd once for each claim that the kubelet names.
+statd once for each claim that the kubelet names. A call waits up to 30 seconds until statd is ready.
 
 For a prepared claim, draplugind writes a device metadata file for each request, and a CDI
 specification. The specification tells the container runtime to mount the metadata file into the

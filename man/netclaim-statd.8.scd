@@ -119,8 +119,8 @@ statd can run in a runtime directory.
 	How long a daemon may be missing before statd withdraws devices from the scheduler. This
 	keeps the scheduler from sending pods that cannot start.
 
-	If *netclaim-draplugind*(8) has not been registered with the kubelet for this time, the
-	node offers no devices. If draplugind announces that it will stop (*--drain*), statd
+	If *netclaim-draplugind*(8) has not been registered with the kubelet for this time, or
+	statd has not become ready in it, the node offers no devices. If draplugind announces that it will stop (*--drain*), statd
 	withdraws the devices at once. If *netclaim-nrihookd*(8) has not been registered with
 	the container runtime for this time, the node offers only the devices that need no
 	attach. These are devices on vfio-pci, and devices that Multus attaches.

@@ -60,7 +60,7 @@ static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 	struct statd *s = ctx;
 	const enum peer_role role = peer_disconnected(&s->peers, conn, reason);
 
-	if (role == PEER_IPAM_DHCP)
+	if (role == PEER_IPAM_DHCP && table_is_initialized(s->tables.allocations))
 		renewals_soon(s, NULL);
 	if (role != PEER_NONE) {
 		config_status_changed(&s->cluster.status);
@@ -258,6 +258,8 @@ static void serve_front_hello(
 	}
 	peer_set_left_open(&s->peers, role, hello->left_open);
 	rpc_reply(call, &result, NULL);
+	if (!table_is_initialized(s->tables.allocations))
+		return;
 	if (role == PEER_DRAPLUGIND) {
 		health_tell_anew(s);
 		settle_files(s);

@@ -3,8 +3,8 @@
  * The root object: its parts, in the order in which they start and stop.
  *
  *	open:   configuration file, claims directory, access to the API server ─▶ sockets bound
- *	start:  queries served ─▶ configured ─▶ allocations restored ─▶ all sockets served
- *		─▶ managers publish ─▶ ready ─▶ fronts register
+ *	start:  queries served ─▶ configured ─▶ fronts served, draplugind registers ─▶ allocations restored
+ *		─▶ managers served, and publish ─▶ ready ─▶ nrihookd registers, claims are prepared
  *	stop:   no new work ─▶ goals end ─▶ everything closed
  */
 #include "statd/statd.h"
@@ -21,6 +21,7 @@
 #include "statd/allocations/restore.h"
 #include "statd/goals/run.h"
 #include "statd/goals/runner.h"
+#include "statd/upkeep/renewals.h"
 #include "statd/upkeep/settle.h"
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
@@ -112,7 +113,10 @@ static void on_restored(struct statd *s)
 		return;
 	free(take_ptr(s->waiting));
 	serve(s, SOCKET_MANAGER);
-	serve(s, SOCKET_FRONT);
+	if (peer_conn(&s->peers, PEER_DRAPLUGIND))
+		settle_files(s);
+	if (peer_conn(&s->peers, PEER_IPAM_DHCP))
+		renewals_soon(s, NULL);
 	daemon_status("waiting for the managers");
 	check_ready(s);
 }
@@ -270,6 +274,7 @@ static void on_complete(void *ctx)
 	s->events.driver_name = s->config.spec.driver_name;
 	s->events.node_name = s->config.node_name;
 	s->configured = true;
+	serve(s, SOCKET_FRONT);
 	statd_wait_for(s, "the allocations, which are being read from the store");
 	restore_begin(s);
 }

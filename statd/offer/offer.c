@@ -9,7 +9,8 @@
  * so that new pods wait in the scheduler, which retries when the slices change.
  *
  * After a start nothing is published until the fronts have registered or that time has passed. So a
- * restart leaves existing slices alone, and a node that cannot serve never attracts a pod.
+ * restart leaves existing slices alone, and a node that cannot serve never attracts a pod. draplugind
+ * registers before statd is ready, so the slices of a statd that stays unready for that time are emptied, too.
  *
  * Without an API server there is no scheduler, and netclaim-run needs neither front.
  */
@@ -41,29 +42,53 @@ static void on_timer(uv_timer_t *timer)
 	offer_update(timer->data);
 }
 
+static void open_publisher(struct statd *s)
+{
+	if (s->offer.is_open || !s->sink)
+		return;
+	s->offer.is_open = true;
+	publisher_open(&s->publisher, s->sink);
+}
+
+static void wait_until_ready(struct statd *s)
+{
+	const uint64_t limit_ms = (uint64_t)s->options->withdraw_after_s * 1000;
+	struct offer *o = &s->offer;
+
+	if (limit_ms == 0 || s->options->claims_dir || !s->sink)
+		return;
+	if (!o->unready_ms)
+		o->unready_ms = now_ms() + limit_ms;
+	if (now_ms() < o->unready_ms) {
+		(void)uv_timer_start(&o->timer, on_timer, o->unready_ms - now_ms(), 0);
+		return;
+	}
+	publisher_withhold(&s->publisher, PUBLISH_NOT_READY, false);
+	open_publisher(s);
+}
+
 void offer_update(struct statd *s)
 {
 	struct offer *o = &s->offer;
 	uint64_t kubelet_ms, runtime_ms, now, next_ms;
 
+	if (!s->ready && !s->stopping)
+		wait_until_ready(s);
 	if (!s->ready || s->stopping)
 		return;
 	kubelet_ms = watch_front(s, PEER_DRAPLUGIND, &o->kubelet_away_ms);
 	runtime_ms = watch_front(s, PEER_NRIHOOKD, &o->runtime_away_ms);
 	now = now_ms();
-	publisher_withhold(&s->publisher, now >= kubelet_ms, now >= runtime_ms);
+	publisher_withhold(&s->publisher, now >= kubelet_ms ? PUBLISH_NO_KUBELET : NULL,
+		now >= runtime_ms);
 	next_ms = MIN(
 		kubelet_ms > now ? kubelet_ms : NEVER, runtime_ms > now ? runtime_ms : NEVER);
 	if (next_ms == NEVER)
 		(void)uv_timer_stop(&o->timer);
 	else
 		(void)uv_timer_start(&o->timer, on_timer, next_ms - now, 0);
-	if (o->is_open || !s->sink)
-		return;
-	o->is_open =
-		next_ms == NEVER || (kubelet_ms == NEVER && !publish_needs_runtime(&s->tables));
-	if (o->is_open)
-		publisher_open(&s->publisher, s->sink);
+	if (next_ms == NEVER || (kubelet_ms == NEVER && !publish_needs_runtime(&s->tables)))
+		open_publisher(s);
 }
 
 void offer_init(struct statd *s)

@@ -294,7 +294,7 @@ static void mind_fronts(const struct flaws *flaws, const struct device_row *row,
 {
 	if (!ret->pool || !(flaws->no_kubelet || (flaws->no_runtime && needs_runtime(row, ret->multus))))
 		return;
-	hide(ret, xstrdup(flaws->no_kubelet ? PUBLISH_NO_KUBELET : PUBLISH_NO_RUNTIME));
+	hide(ret, xstrdup(flaws->no_kubelet ? flaws->no_kubelet : PUBLISH_NO_RUNTIME));
 	ret->level = LOG_DEBUG;
 }
 

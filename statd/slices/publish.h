@@ -22,12 +22,14 @@ struct flaws {
 	/* The API server does not support shared devices, so their spare ones are offered instead. */
 	bool no_shares;
 	/* Pods could not get any device, or none that must be attached (statd/offer/offer.c). */
-	bool no_kubelet, no_runtime;
+	const char *no_kubelet; /* why no claim could be prepared, or NULL */
+	bool no_runtime;
 };
 #define PUBLISH_NO_COUNTERS                                                                    \
 	"the API server does not keep counters: it needs Kubernetes 1.35 or later, with the feature gate DRAPartitionableDevices"
 #define PUBLISH_NO_SHARES                                                                      \
 	"the API server does not support shared devices: it needs Kubernetes 1.36 or later, or the feature gate DRAConsumableCapacity"
+#define PUBLISH_NOT_READY "statd is not ready, so no pod could get the device"
 #define PUBLISH_NO_KUBELET "draplugind is not registered with the kubelet, so no pod could get the device"
 #define PUBLISH_NO_RUNTIME "nrihookd is not registered with the container runtime, so no pod could get the device"
 void flaws_fini(struct flaws *flaws);

@@ -196,11 +196,11 @@ static void log_withheld(bool was, bool is, const char *why, const char *front)
 		LOG(INFO, FIELDS(F("peer", front)), "devices are offered again");
 }
 
-void publisher_withhold(struct publisher *p, bool no_kubelet, bool no_runtime)
+void publisher_withhold(struct publisher *p, const char *no_kubelet, bool no_runtime)
 {
-	if (p->stopped || (p->flaws.no_kubelet == no_kubelet && p->flaws.no_runtime == no_runtime))
+	if (p->stopped || (str_equal(p->flaws.no_kubelet, no_kubelet) && p->flaws.no_runtime == no_runtime))
 		return;
-	log_withheld(p->flaws.no_kubelet, no_kubelet, PUBLISH_NO_KUBELET, "draplugind");
+	log_withheld(p->flaws.no_kubelet, no_kubelet, no_kubelet, "draplugind");
 	log_withheld(p->flaws.no_runtime, no_runtime, PUBLISH_NO_RUNTIME, "nrihookd");
 	p->flaws.no_kubelet = no_kubelet;
 	p->flaws.no_runtime = no_runtime;

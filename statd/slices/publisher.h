@@ -40,7 +40,7 @@ void publisher_spec_changed(struct publisher *p);
 /* Call this when the sink has learnt which features the API server has. */
 void publisher_features_changed(struct publisher *p);
 /* Sets the flaws of these names. */
-void publisher_withhold(struct publisher *p, bool no_kubelet, bool no_runtime);
+void publisher_withhold(struct publisher *p, const char *no_kubelet, bool no_runtime);
 /* Starts publication to this sink. Both tables must be complete. */
 void publisher_open(struct publisher *p, struct slice_sink *sink);
 /* Stops notifying the sink. */

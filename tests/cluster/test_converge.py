@@ -97,6 +97,26 @@ def test_node_offers_what_it_can_deliver(cluster, procs, rundir):
     offers()
 
 
+def test_statd_that_stays_unready_offers_nothing(cluster, procs, rundir):
+    """The kubelet keeps the slices, because the driver is registered."""
+    netclaim = ClusterNetclaim(procs, rundir, cluster)
+    netclaim.create_config()
+    statd = netclaim.start_statd()
+    manager = nc.MockManager(netclaim, "dummy", [nc.dedicated("dummy0")])
+    netclaim.wait_published("dummy0")
+    statd.stop()
+    manager.close()
+    netclaim.start_statd("--withdraw-after", "1")
+    netclaim.start_draplugind()
+    with netclaim.kubelet() as kubelet:
+        kubelet.register()
+        wait_for(lambda: not netclaim.published(), 10, "slices without devices")
+        assert not netclaim.status()["ready"]
+        netclaim.as_nrihookd()
+        nc.MockManager(netclaim, "dummy", [nc.dedicated("dummy0")])
+        netclaim.wait_published("dummy0")
+
+
 def test_draplugind_that_drains(cluster, procs, rundir):
     """The devices are withdrawn at once, until a draplugind is registered again."""
     netclaim = ClusterNetclaim(procs, rundir, cluster)

@@ -151,15 +151,11 @@ def test_the_name_by_which_the_kubelet_calls_the_server_does_not_matter(node):
         client.close()
 
 
-def test_registers_only_when_statd_is_ready(node):
+def test_registers_before_statd_is_ready(node):
     node.statd.settings["ready"] = False
-    process = node.start()
-    peer = node.statd.front.wait_peer()
-    process.wait_log("configured by statd")
-    assert node.statd.wait_state("waiting")
-    assert not os.path.exists(node.kubelet.registry_socket)
-    peer.notify("front.ready")
+    node.start()
     node.kubelet.register()
+    assert node.statd.wait_state("registered")
 
 
 def test_waits_for_a_statd_that_comes_later(node):
@@ -236,7 +232,7 @@ def test_keeps_trying_after_the_last_attempt(node):
 
     wait_for(register, what="a registration")
     node.statd.wait_state("registered")
-    assert [s["state"] for s in node.statd.states] == ["waiting", "registering", "registering", "failed", "registered"]
+    assert [s["state"] for s in node.statd.states] == ["registering", "registering", "failed", "registered"]
     assert process.log.count(detail) == 1
 
 
@@ -677,7 +673,7 @@ def test_a_call_waits_for_a_statd_that_restarts(node):
     node.statd.start()
     assert future.result()["claims"][UID]["devices"]
     node.statd.wait_state("registered")
-    assert [s["state"] for s in node.statd.states] == ["waiting", "registering", "registered", "registered"]
+    assert [s["state"] for s in node.statd.states] == ["registering", "registered", "registered"]
     assert identity(kubelet.registry_socket) == before
 
 
