@@ -31,6 +31,8 @@
 #include "common/wire/statd_client.h"
 
 #define QUIET_MS  300  /* devices come and go by the dozen: looked at when they are done */
+#define BURST_MS  100  /* after BURST_WAKES reports of the kernel in this time, the next ones wait as long */
+#define BURST_WAKES 64
 #define PERIOD_MS 1000 /* between two looks at least, and the most that a burst delays one: each may rewrite ResourceSlices */
 
 struct manager_options {
@@ -250,6 +252,36 @@ void manager_look_soon(struct manager *m)
 	(void)uv_timer_start(&m->rediscover, on_rediscover, due - MIN(now, due), 0);
 }
 
+static void on_watch(uv_poll_t *poll, int status, int events);
+static void on_node_changed(uv_poll_t *poll, int status, int events);
+
+static void on_rested(uv_timer_t *timer)
+{
+	struct manager *m = timer->data;
+
+	if (m->watch.data)
+		(void)uv_poll_start(&m->watch, UV_READABLE, on_watch);
+	if (m->node_watch.data)
+		(void)uv_poll_start(&m->node_watch, UV_READABLE, on_node_changed);
+}
+
+/* A link that flaps makes reports without end. They wait in the sockets, and are read together. A socket that overflows
+ * makes all devices suspects. */
+static void count_wake(struct manager *m)
+{
+	if (uv_now(&m->loop) - m->burst_at >= BURST_MS) {
+		m->burst_at = uv_now(&m->loop);
+		m->n_wakes = 0;
+	}
+	if (++m->n_wakes < BURST_WAKES)
+		return;
+	if (m->watch.data)
+		(void)uv_poll_stop(&m->watch);
+	if (m->node_watch.data)
+		(void)uv_poll_stop(&m->node_watch);
+	(void)uv_timer_start(&m->rest, on_rested, BURST_MS, 0);
+}
+
 static void on_watch(uv_poll_t *poll, int status, int events UNUSED)
 {
 	struct manager *m = poll->data;
@@ -263,6 +295,7 @@ static void on_watch(uv_poll_t *poll, int status, int events UNUSED)
 	if (m->ops->woken(m->ctx))
 		manager_look_soon(m);
 	manager_report_news(m);
+	count_wake(m);
 }
 
 static void on_node_changed(uv_poll_t *poll, int status, int events UNUSED)
@@ -271,6 +304,7 @@ static void on_node_changed(uv_poll_t *poll, int status, int events UNUSED)
 		(void)uv_poll_start(poll, UV_READABLE, on_node_changed);
 	link_view_wake(poll->data);
 	manager_report_news(poll->data);
+	count_wake(poll->data);
 }
 
 void manager_keep_prepared(
@@ -480,6 +514,7 @@ static void stop(void *ctx)
 	if (uv_is_active((uv_handle_t *)&m->tidy))
 		manager_on_tidy(&m->tidy);
 	uv_close((uv_handle_t *)&m->tidy, NULL);
+	uv_close((uv_handle_t *)&m->rest, NULL);
 	if (m->watch.data)
 		uv_close((uv_handle_t *)&m->watch, NULL);
 	if (m->node_watch.data)
@@ -522,6 +557,8 @@ static int run(struct manager *m)
 	m->rediscover.data = m;
 	(void)uv_timer_init(&m->loop, &m->tidy);
 	m->tidy.data = m;
+	(void)uv_timer_init(&m->loop, &m->rest);
+	m->rest.data = m;
 	m->host->watches = (struct link_watches){.changed = on_carrier, .ctx = m};
 	m->host->router_watches = (struct router_watches){.changed = on_routers, .ctx = m};
 	start_watch(m, &m->watch, m->host->wake_fd, on_watch);

@@ -20,6 +20,9 @@ struct manager {
 	uint64_t looked_at; /* time of the last inventory */
 	uint64_t look_by;   /* time of the next one at the latest, if is_due */
 	bool is_due;        /* an event has changed devices since */
+	uv_timer_t rest;   /* active while reports of the kernel wait */
+	uint64_t burst_at; /* when n_wakes began to count them */
+	unsigned n_wakes;
 	uv_timer_t tidy; /* active while tidy() must be called */
 	uv_poll_t watch;
 	/* for link_view.c */
