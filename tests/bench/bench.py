@@ -22,6 +22,7 @@ import admission_measures  # noqa: E402
 import answer_measures  # noqa: E402
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
+import creation_measures  # noqa: E402
 import filter_measures  # noqa: E402
 import command_measures  # noqa: E402
 import follow_measures  # noqa: E402
@@ -42,6 +43,7 @@ ALL = {
     "follow": follow_measures.follow,
     "learnt": follow_measures.learnt,
     "calls": calls_measures.calls,
+    "leaving": creation_measures.leaving,
     "counts": count_measures.counts,
     "release": release_measures.release,
     "running": pod_measures.running,

@@ -35,8 +35,11 @@ REST_SECONDS = 1
 PER_ADAPTER = 125
 CALLS = ("prepare", "RunPodSandbox", "StopPodSandbox", "unprepare")
 # Their times gather at two or three ticks of the timer, between which a median jumps.
-MOVES = ("RunPodSandbox", "StopPodSandbox")
-FIRST_START, MACVLAN = "first start, until the kubelet has its answer", "a macvlan's start"
+MOVES = ("RunPodSandbox", "StopPodSandbox", "the four calls back to back")
+ABOVE_KERNEL = "RunPodSandbox, less the bare move"
+IN_A_ROW, LIFE_CPU = "the four calls back to back", "the CPU of a claim's life"
+FIRST_START = "first start with {:,} devices, until the kubelet has its answer"
+MACVLAN = "a macvlan's start"
 RESTART, RESTART_CPU = "restart, until a new pod has its device", "the CPU of that restart"
 MEMORY = "anonymous memory of the full node, KiB"
 BARE_LINK = "bare0"
@@ -138,18 +141,40 @@ def lives(times, nodes, count):
     ip(f"link delete {BARE_LINK}")
 
 
+def cpu_of_all(node):
+    return sum(cpu_of(each.name) for pid in node.pids().values() for each in family(pid))
+
+
+def lives_in_a_row(times, nodes, count):
+    """Work that a call leaves for later is in the next call's time here."""
+    claims = {build: claims_of(node, count, lambda _: 0) for build, node in nodes.items()}
+    for turn in range(count):
+        for build in random.sample(list(nodes), len(nodes)):
+            node, claim, pod = nodes[build], claims[build][turn], new_pod(nodes[build])
+            before, took = cpu_of_all(node), in_a_slot(claim.prepare)
+            began = time.monotonic_ns()
+            claim.run(pod)
+            claim.stop(pod)
+            claim.unprepare()
+            times[IN_A_ROW][build].append(took + time.monotonic_ns() - began)
+            times[LIFE_CPU][build].append(in_a_slot(cpu_of_all, node) - before)
+            node.end_netns(pod)
+
+
 def paced(times, chosen, running, directory, builds):
     with contextlib.ExitStack() as stack:
         nodes = {b: stack.enter_context(cluster_node(running, directory, b, 4)) for b in builds}
         for node in nodes.values():
             node.start()
         lives(times, nodes, min(chosen.reps, 100))
+        lives_in_a_row(times, nodes, min(chosen.reps, 100))
 
 
 def first_starts(times, chosen, running, directory, builds):
-    for build in builds * min(chosen.starts, 15):
-        with cluster_node(running, directory, build, 8) as node:
-            times[FIRST_START][build].append(in_a_slot(node.start)[1])
+    for count, most in (8, 15), (chosen.many * 11 // 10, 5):
+        for build in builds * min(chosen.starts, most):
+            with cluster_node(running, directory, build, count) as node:
+                times[FIRST_START.format(count)][build].append(in_a_slot(node.start)[1])
 
 
 def macvlans(times, chosen, builds):
@@ -183,7 +208,7 @@ def restart(node, pods, claim):
     descriptors = f"/proc/{node.daemons['statd'].pid}/fd"
     procs.wait_for(lambda: len(os.listdir(descriptors)) > len(pods), 60, "all namespaces")
     time.sleep(REST_SECONDS)
-    spent = sum(cpu_of(each.name) for pid in node.pids().values() for each in family(pid))
+    spent = cpu_of_all(node)
     assert sum(row["State"] == "attached" for row in node.rows()) == len(pods) + 1
     plugin.event(nri_wire.STOP, pod)
     claim.unprepare()
@@ -229,6 +254,10 @@ def calls(report, chosen):
         middle = statistics.mean if name in MOVES else median
         before, now, bare = (middle(of[key] or [0]) / unit for key in (old, new, "bare"))
         rows.append([name, before, now, now / before, bare or None])
+        if name == "RunPodSandbox":
+            rows.append(
+                [ABOVE_KERNEL, before - bare, now - bare, (now - bare) / (before - bare), None]
+            )
     columns = ["ms", releases.LAST, "this build", "ratio", "the bare move"]
     report.table(
         "calls",

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the daemons do for each call of a plain claim, until its answer, as strace sees it.
+"""What the daemons do for each call of a plain claim, as strace sees it.
+
+A call ends with its answer, but StopPodSandbox only when the device has left the pod.
 
 A daemon's timer may add to one life of a pod, so a figure is the least of several."""
 
@@ -15,7 +17,7 @@ from children_measures import PARENT, ip
 from lan_measures import OUTSIDE, claim_of, node_on_lan
 from node import Node, family
 
-LIVES = 5
+LIVES, DETACHED = 5, "devices detached from a sandbox"
 COUNTED = {
     "messages": re.compile(r"send(msg|to)\(\d+<UNIX"),
     "netlink requests": re.compile(r"send(msg|to)\(\d+<NETLINK"),
@@ -44,9 +46,9 @@ def traced(node):
 
 def count_lives(node, new_claim):
     """Returns the counts of each call."""
-    spans = {name: [] for name in CALLS}
+    spans, statd = {name: [] for name in CALLS}, node.daemons["statd"]
     with traced(node) as calls:
-        for _ in range(LIVES):
+        for life in range(LIVES):
             claim, pod = new_claim(), new_pod(node)
             steps = (
                 (claim.prepare, ()),
@@ -57,6 +59,8 @@ def count_lives(node, new_claim):
             for name, (step, words) in zip(CALLS, steps, strict=True):
                 began = time.time()
                 step(*words)
+                if name == "StopPodSandbox":
+                    procs.wait_for(lambda n=life: statd.log.count(DETACHED) > n, 10, "the detach")
                 spans[name].append((began, time.time()))
             node.wait_status_written()
             node.end_netns(pod)
@@ -80,4 +84,4 @@ def counts(report, chosen):
         of_kind["macvlan"] = count_lives(node, lambda: claim_of(node, "outside"))
     ip(f"link delete {PARENT}")
     rows = [[f"{kind} {name}", *row] for kind, of in of_kind.items() for name, row in of.items()]
-    report.table("counts", "Until the answer, with claims as files", ["call", *COUNTED], rows)
+    report.table("counts", "Each call, with claims as files", ["call", *COUNTED], rows)

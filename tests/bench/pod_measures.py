@@ -1,23 +1,32 @@
 # SPDX-License-Identifier: Apache-2.0
 """How long pods take to run in the cluster of tests/local: without a second interface, with a
-claim, and with the macvlan plugin of CNI chained in the pod network."""
+claim of netclaim, with one of a driver that does nothing, and with the macvlan plugin of CNI
+chained in the pod network. The cases take turns in a random order."""
 
 import collections
 import contextlib
 import json
+import math
 import os
 import pathlib
+import random
+import statistics
 import subprocess
 import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path += [str(HERE.parent / name) for name in ("lib", "cluster", "e2e", "local")]
+import idle_driver  # noqa: E402
 from procs import wait_for  # noqa: E402
 from report import median  # noqa: E402
 
 NETWORK = "/etc/cni/net.d/10-bridge.conflist"
-CASES = PLAIN, CLAIM, PLUGIN = "without a claim", "with a claim", "with the macvlan plugin"
+PLAIN, CLAIM, PLUGIN = "without a claim", "with a claim", "with the macvlan plugin"
+IDLE = "with an idle driver"
+CASES = PLAIN, CLAIM, IDLE, PLUGIN
+GOAL = 1.05  # of CLAIM to IDLE
+MOST_ROUNDS = 8  # times --bursts, while the ratio's interval includes the goal
 PODS = "/api/v1/namespaces/default/pods"
 # by the beginning of a program's name
 PARTS = {
@@ -42,9 +51,29 @@ def running(report, chosen):
             rows.append([f"{count} {case}", *figures])
     title = "From creating pods on two nodes until all are Running"
     report.table("running", title, ["s", "n", "min", "median", "max", "more"], rows)
+    mean, least, most = ratio_of(measured[str(chosen.pods)])
+    columns = ["", "ratio", "95% from", "to", "goal"]
+    title = "netclaim beside the driver that does nothing"
+    report.table(
+        "running-ratio", title, columns, [[f"{chosen.pods} pods", mean, least, most, GOAL]]
+    )
     rows = [[part, *(median(spent[case][part]) for case in CASES)] for part in (*PARTS, REST)]
     title = f"Processor time until {chosen.pods} pods are Running"
     report.table("running-cpu", title, ["s", *CASES], rows)
+
+
+def ratio_of(seconds):
+    """The geometric mean of the rounds' ratios, and its 95% confidence interval."""
+    logs = [math.log(own / idle) for own, idle in zip(seconds[CLAIM], seconds[IDLE], strict=True)]
+    mean, free = statistics.mean(logs), len(logs) - 1
+    quantile = 1.96 + 2.4 / free + 3.6 / free**2 if free else 0  # near that of Student's t
+    margin = quantile * statistics.stdev(logs) / math.sqrt(len(logs)) if free else 0
+    return math.exp(mean), math.exp(mean - margin), math.exp(mean + margin)
+
+
+def is_undecided(seconds):
+    _, least, most = ratio_of(seconds)
+    return least < GOAL < most
 
 
 def processor_seconds():
@@ -96,7 +125,8 @@ def seconds_to_run(cluster, case, count):
     import lan_pods
 
     without = {"resourceClaims": [], "containers": [lan_pods.container(resources={})]}
-    changes = {} if case == CLAIM else without
+    idle = {"resourceClaims": [{"name": "link", "resourceClaimTemplateName": idle_driver.TEMPLATE}]}
+    changes = {CLAIM: {}, IDLE: idle}.get(case, without)
     nodes, before, started = list(cluster.nodes), processor_seconds(), time.monotonic()
     for number in range(count):
         lan_pods.create_pod(cluster, f"timed-{number}", nodes[number % len(nodes)], **changes)
@@ -104,7 +134,7 @@ def seconds_to_run(cluster, case, count):
     wait_for(lambda: not cluster.items(watch), 120, "running pods")
     seconds = time.monotonic() - started
     spent = {part: now - before[part] for part, now in processor_seconds().items()}
-    assert ("net1" in cluster.in_pod("timed-0", "ip -o address")) == (case != PLAIN), case
+    assert ("net1" in cluster.in_pod("timed-0", "ip -o address")) == (case in (CLAIM, PLUGIN)), case
     lan_pods.delete_all(cluster)
     return seconds, spent
 
@@ -118,17 +148,26 @@ def main(many, bursts):
         demo.fetch()
     measured = {count: {case: [] for case in CASES} for count in (1, many)}
     spent = {case: collections.defaultdict(list) for case in CASES}
+
+    def measure(case, counts):
+        with plugin_chained(cluster) if case == PLUGIN else contextlib.nullcontext():
+            for count in counts:
+                seconds, parts = seconds_to_run(cluster, case, count)
+                measured[count][case].append(seconds)
+        for part, used in parts.items():
+            spent[case][part].append(used)
+
     with LocalCluster(lambda _: None) as cluster:
         demo.show(cluster, lambda _: None)
         lan_pods.create_template(cluster)
-        for _ in range(bursts):
-            for case in CASES:
-                with plugin_chained(cluster) if case == PLUGIN else contextlib.nullcontext():
-                    for count in (1, 1, 1, many):
-                        seconds, parts = seconds_to_run(cluster, case, count)
-                        measured[count][case].append(seconds)
-                    for part, used in parts.items():
-                        spent[case][part].append(used)
+        with idle_driver.installed(cluster):
+            for number in range(bursts * MOST_ROUNDS):
+                if number >= bursts and not is_undecided(measured[many]):
+                    break
+                print(f"round {number + 1}", file=sys.stderr, flush=True)
+                cases = CASES if number < bursts else (CLAIM, IDLE)
+                for case in random.sample(cases, len(cases)):
+                    measure(case, (1, 1, 1, many) if number < bursts else (many,))
     json.dump([measured, spent], sys.stdout)
 
 
