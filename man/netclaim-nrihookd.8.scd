@@ -16,10 +16,11 @@ runtime's Node Resource Interface (NRI). nrihookd connects to the runtime when
 
 When a pod's sandbox starts, nrihookd opens the pod's network namespace and passes it to statd.
 statd then has the pod's devices moved into the namespace, which is called the attach. When the
-sandbox stops or is removed, the devices return to the host, which is called the detach. If a
-driver needs longer for the detach than the runtime waits, the detach continues in the
-background. nrihookd reports a failed detach to the runtime when a sandbox stops, but not when a
-sandbox is removed.
+sandbox stops or is removed, the devices return to the host, which is called the detach. The
+runtime gets its answer as soon as statd has recorded the detach, and the devices return in the
+background. The claim's unprepare and the pod's next sandbox wait for that. A detach that fails
+shows in the claim's status and in *statctl status*. It is tried again when the sandbox is
+removed, and when the claim is unprepared.
 
 ## No container starts without its devices
 

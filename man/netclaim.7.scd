@@ -138,8 +138,8 @@ until the addresses can be used. If one device cannot be attached, no device is 
 pod does not start. Pods without a claim are not affected, and start even while statd is down.
 
 *Detach.* When the sandbox ends, netclaim returns the devices to the host and restores their
-settings. If the runtime does not report the end of the sandbox, netclaim does this when the
-claim is unprepared.
+settings. The runtime does not wait for that. If it does not report the end of the sandbox,
+netclaim returns the devices when the claim is unprepared.
 
 *Unprepare.* The kubelet asks draplugind to unprepare the claim. statd tells the device manager
 to free each device, and deletes the allocation. If a device cannot be freed, it stays

@@ -409,7 +409,8 @@ static void on_detached(
 
 static void call_detach(struct operations *o, struct pod_op *op)
 {
-	const struct pod_detach request = {.pod_uid = op->pod->uid, .sandbox_id = op->pod->sandbox_id};
+	const struct pod_detach request = {.pod_uid = op->pod->uid, .sandbox_id = op->pod->sandbox_id,
+		.is_early = {true, true}};
 
 	call_statd(o, op, API_POD_DETACH, &request, NULL, on_detached);
 }

@@ -73,8 +73,8 @@ struct made_link {
 	int ifindex; /* 0: unknown */
 };
 
-/* setup, recover, rdma and free may return this, with what they wait for in err. statd records the device, and repeats the
- * call. Other calls are served in between. */
+/* setup, recover, rdma, detach and free may return this, with what they wait for in err. statd records the device, and
+ * repeats the call. Other calls are served in between. */
 #define MANAGER_UNFINISHED 2
 
 /* discover() may return this, after it has set host->new_record. Its inventory is dropped, and it is called again when

@@ -418,9 +418,10 @@ static int serve_rdma(struct manager *m, const void *request, int *fds, void *re
 }
 
 static int serve_detach(struct manager *m, const void *request, int *fds,
-	void *result UNUSED, struct err *err)
+	void *result, struct err *err)
 {
 	const struct device_attach *a = request;
+	struct device_free_result *r = result;
 	cleanup_moving struct moving mv = {0};
 	int rc;
 
@@ -428,10 +429,10 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 		return -1;
 	stop_watches(m, a->allocation);
 	rc = (is_member(&mv, a) ? bond_member_detach : m->ops->detach)(m->ctx, &mv.device, a, &mv.ends, err);
-	if (rc >= 0 && mv.pod.sock)
+	if (rc >= 0 && rc != MANAGER_UNFINISHED && mv.pod.sock)
 		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
 	settle(m, &mv.device);
-	return rc;
+	return take_unfinished(m, rc, &r->unfinished, err);
 }
 
 static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,

@@ -65,7 +65,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		10000, 2, 0, true,
 		"gives the pod the RDMA device of a link; receives the network namespace and an RDMA netlink socket of it"},
 	[API_DEVICE_DETACH] = {"device.detach", "statd", "manager", &rec_device_attach,
-		&rec_empty, 10000, 2, 0, true, "returns the device from the pod to the host and restores its settings"},
+		&rec_device_free_result, 10000, 2, 0, true, "returns the device from the pod to the host and restores its settings"},
 	[API_DEVICE_RECLAIM] = {"device.reclaim", "statd", "manager", &rec_device_alloc,
 		&rec_device_reclaim_result, 10000, 0, 0, true,
 		"restores the settings of a link that the kernel has returned to the host; busy if it has not"},

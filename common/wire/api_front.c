@@ -141,7 +141,9 @@ RECORD(rec_pod_detach, struct pod_detach, "pod", NULL, "a sandbox that ends",
 	REC_STR(struct pod_detach, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid,
 		"the pod"),
 	REC_STR(struct pod_detach, sandbox_id, "sandboxID", REC_REQUIRED, 0, check_sandbox_id,
-		"the sandbox that ends; another one's devices are left alone"));
+		"the sandbox that ends; another one's devices are left alone"),
+	REC_BOOL(struct pod_detach, is_early, "early", REC_OPTIONAL,
+		"answer as soon as the detach is recorded and statd holds the namespace"));
 
 RECORD(rec_pod_check_result, struct pod_check_result, "pod's devices", NULL,
 	"answer to a check",

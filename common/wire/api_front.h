@@ -89,6 +89,7 @@ struct pod_attach_result {
 };
 struct pod_detach {
 	const char *pod_uid, *sandbox_id;
+	struct rec_bool is_early; /* the caller need not wait until the devices are back */
 };
 /* A command that gets devices without Kubernetes. To the rest of statd it is a pod with this UID in the
  * namespace RUN_NAMESPACE, and its claims are "<uid>-0" and so on, by name and UID. */

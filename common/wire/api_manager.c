@@ -103,7 +103,7 @@ RECORD(rec_device_result, struct device_result, "prepared device", NULL,
 		"what the pod's user should know"));
 
 RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
-	"answer to free",
+	"answer to detach and free",
 	REC_STR(struct device_free_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR,
 		NULL, "what it waits for: repeat the call"));
 
@@ -170,6 +170,8 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 		"it is not brought up yet"),
 	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
 		"it was attached to this sandbox before"),
+	REC_BOOL(struct device_attach, is_repeated, "repeated", REC_OPTIONAL,
+		"whether statd repeats a detach whose answer is unfinished"),
 	REC_STRLIST(struct device_attach, cluster_subnets, "clusterSubnets", REC_OPTIONAL,
 		2 * MAX_CLUSTER_SUBNETS, check_ip_subnet,
 		"which the pod keeps reaching by its own interface"),

@@ -131,6 +131,9 @@ struct device_attach {
 	struct strlist
 		service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
 	struct rec_bool has_nodes; /* service_addresses includes the nodes and the API server */
+	/* Of a detach that the adapter refuses for the moment. true: the answer is unfinished; false: it fails; unset: the
+	 * manager waits by itself. */
+	struct rec_bool is_repeated;
 	/* only for a manager with ABILITY_UPDATE */
 	struct rec_bool
 		lacks_services; /* cluster_subnets is incomplete, so no rule is removed */

@@ -281,10 +281,21 @@ static int check_for_setup(const struct target *t, struct err *err)
 	return t->state->node_guid && !target_has_link(t) ? 0 : target_check(t, err);
 }
 
+/* Whether a setup has nothing to add to what observe has just answered, and only marks the link. */
+static bool only_marks(const struct manager_device *d)
+{
+	const struct vf_state *state = d->state;
+	const struct device_config *config = d->alloc->config;
+
+	return state->link && !state->rdma && !state->mac_untried.v && !vf_state_rebinds(state) && !stays_down(d) &&
+	       !d->alloc->device->observe.v && !(config && config->ethtool);
+}
+
 /* Once the driver changes, only device.free can undo the setup; a first call that has started that is unfinished. */
 int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	const bool is_plain = only_marks(d);
+	cleanup_target struct target t = {.detail = is_plain ? PCI_NAMES : PCI_ALL};
 	bool is_first;
 	int rc = driver_check_settled(ctx, d, err);
 
@@ -305,6 +316,8 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 	}
 	if (rc == 0)
 		warn_of_mtu(&t);
+	if (is_plain)
+		return unchanged(d, rc, ret);
 	make_prepared(&t, ret);
 	return rc;
 }
@@ -591,8 +604,13 @@ static int take_link(struct sriov *s, struct manager_device *d, const struct dev
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = between_sandboxes(d);
-	const int rc = PATIENTLY(link_take(ends, d->mark, &origin, a->if_name, err), err);
+	struct patience patience = {.end_ms = a->is_repeated.set ? now_ms() : 0};
+	int rc;
 
+	while ((rc = link_take(ends, d->mark, &origin, a->if_name, err)) < 0 && patience_waits(&patience, err))
+		;
+	if (rc < 0 && a->is_repeated.v && errno_is_transient(err->sys))
+		return MANAGER_UNFINISHED;
 	/* neither in the pod nor on the host by its mark: it is looked for by its address */
 	return rc > 0 ? sriov_reclaim(s, d, err) : rc;
 }
@@ -601,12 +619,15 @@ int sriov_detach(void *ctx, struct manager_device *d, const struct device_attach
 	const struct link_ends *ends, struct err *err)
 {
 	cleanup_target struct target t = {.s = ctx, .d = d, .state = d->state};
+	int rc;
 
 	if (nic_was_unplugged(ctx, d->state))
 		return 1;
-	if (check_has_link(d->state, err) < 0 || function_rdma_before_move(&t, err) < 0 ||
-		take_link(ctx, d, a, ends, err) < 0)
+	if (check_has_link(d->state, err) < 0 || function_rdma_before_move(&t, err) < 0)
 		return -1;
+	rc = take_link(ctx, d, a, ends, err);
+	if (rc < 0 || rc == MANAGER_UNFINISHED)
+		return rc;
 	return function_rdma_after_move(&t, err) < 0 && !is_gone(d, err) ? -1 : 0;
 }
 

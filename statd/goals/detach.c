@@ -6,19 +6,22 @@
  * The sandbox ID decides: a late or repeated detach of an old sandbox changes only rows that still
  * name it, never a device of a newer sandbox or claim.
  *
- * The kernel needs some 20 ms to delete a link. The runtime does not wait for that: nothing has to leave the namespace before it
- * ends, and the claim's next goal begins only after this one.
+ * The runtime serves one call at a time, so it does not wait for the kernel or the adapter. statd's descriptor keeps the
+ * namespace alive until the devices have left it, and the claim's next goal begins only after this one. If statd is killed
+ * meanwhile, the namespace ends, the kernel returns the devices, and the next statd restores them (step_detach.c).
  */
 #include "statd/goals/requests.h"
 
 #include <string.h>
 
 #include "statd/goals/sandboxes.h"
+#include "statd/steps/steps.h"
 #include "statd/upkeep/settle.h"
 
 struct detach {
 	struct goal goal;
 	char *pod_uid, *sandbox_id;
+	bool is_early; /* as in struct pod_detach */
 };
 
 static struct detach *detach_of(struct goal *g)
@@ -29,6 +32,18 @@ static struct detach *detach_of(struct goal *g)
 static bool is_of_pod(const struct alloc_row *row, const char *pod_uid)
 {
 	return strcmp(row->pod_uid, pod_uid) == 0 || row_may_be_of(row, pod_uid);
+}
+
+/* Without the namespace, the caller must learn that it has to pass it. */
+static bool record_detach(struct goal *g)
+{
+	struct err ignored;
+
+	if (sandbox_netns(&g->s->sandboxes, detach_of(g)->sandbox_id) < 0)
+		return false;
+	FOR_EACH_ALLOCATION (a, g)
+		(void)detach_begin(g, a);
+	return goal_record(g, &ignored) == 0;
 }
 
 /* A row of another claim names the sandbox only because of a later attach. */
@@ -48,7 +63,8 @@ static void choose(struct goal *g)
 
 		are_children &= manager && manager->kinds == KIND_CHILD;
 	}
-	if (are_children && g->allocations.n > 0 && g->call)
+	if (g->allocations.n > 0 && g->call &&
+		(are_children || (d->is_early && record_detach(g))))
 		rpc_reply(take_ptr(g->call), &none, NULL);
 }
 
@@ -70,6 +86,15 @@ static void end(struct goal *g)
 	free(d);
 }
 
+/* Whether an earlier call, which may have had its answer, is still at work. A runtime stops a sandbox and then removes it. */
+static bool is_under_way(const struct statd *s, const struct pod_detach *pod)
+{
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, pod->sandbox_id)
+		if (row->state.v != STATE_DETACHING)
+			return false;
+	return sandbox_netns(&s->sandboxes, pod->sandbox_id) >= 0;
+}
+
 void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detach *pod)
 {
 	static const struct goal_type type = {.choose = choose, .end = end};
@@ -80,10 +105,13 @@ void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detac
 	goal_init(&d->goal, &type, s, call, DUE(STEP_CHOOSE));
 	d->pod_uid = xstrdup(pod->pod_uid);
 	d->sandbox_id = xstrdup(pod->sandbox_id);
+	d->is_early = pod->is_early.v && call;
 	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, pod->sandbox_id)
 		if (is_of_pod(alloc_row_of(at), pod->pod_uid))
 			(void)queue_add_claim(&d->goal, alloc_row_of(at)->claim_uid);
 	if (d->goal.turns || !has_rows) /* else it is another pod's sandbox */
 		sandbox_end(s, pod->sandbox_id);
 	queue_enter(&d->goal);
+	if (d->is_early && d->goal.n_behind > 0 && is_under_way(s, pod))
+		rpc_reply(take_ptr(d->goal.call), &(struct empty){0}, NULL);
 }

@@ -192,7 +192,7 @@ static void give_back(struct run *run)
 	run->at = 0;
 	(void)retry_cancel(&run->s->goals.retries, &run->retry);
 	detach_start(run->s, rpc_call_local(run->s->loop, API_POD_DETACH, on_detached, run),
-		&(struct pod_detach){run->uid, run->uid});
+		&(struct pod_detach){.pod_uid = run->uid, .sandbox_id = run->uid});
 }
 
 /* --- starting ----------------------------------------------------------------------------- */

@@ -67,7 +67,10 @@ static struct wish leave(const struct allocation_view *a)
 		return (struct wish){PHASE_LEAVE, STEP_RECLAIM};
 	if (a->is_rdma_away)
 		return (struct wish){PHASE_LEAVE, STEP_RDMA_BACK};
-	return (struct wish){PHASE_LEAVE, a->has_socket ? STEP_DETACH : STEP_SOCKET};
+	if (!a->has_socket)
+		return (struct wish){PHASE_LEAVE, STEP_SOCKET};
+	return a->due & DUE(STEP_DETACH) ? repeated(a, PHASE_LEAVE, STEP_DETACH)
+					 : (struct wish){PHASE_LEAVE, STEP_DETACH};
 }
 
 static struct wish dhcp(const struct goal_view *goal, const struct allocation_view *a)

@@ -74,14 +74,15 @@ static void add_names(const struct goal *g, const struct alloc_row *row, struct 
 		strlist_add(&to->numbered, name);
 }
 
-/* If the pod's only device is a macvlan or ipvlan, its attach checks the name, which saves a call. That is too late
- * for a filter, which is set before the attach, and for a numbered name, which is recorded before it. */
+/* The attach of a pod's only link checks the name, which saves a call. That is too late for a filter and an RDMA device,
+ * which may go first, and for a numbered name, which is recorded before the attach. A member of a bond has two names. */
 bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a)
 {
 	return g->allocations.n == 1 && !(a->due & DUE(STEP_FILTER)) && !a->was_there &&
 	       !config_name_pattern(allocation_row(g, a)->config) &&
 	       !filter_present(allocation_row(g, a)).rules.set &&
-	       manager_type_parse(allocation_row(g, a)->manager)->kinds == KIND_CHILD &&
+	       manager_type_parse(allocation_row(g, a)->manager)->moves_link &&
+	       !config_is_member(allocation_row(g, a)->config) && !(a->due & DUE(STEP_RDMA)) &&
 	       manager_can(g, a, ABILITY_UPDATE);
 }
 

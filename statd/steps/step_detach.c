@@ -16,6 +16,8 @@
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/settle.h"
 
+#define RESET_MS 2500 /* for which a detach is repeated while the adapter refuses it */
+
 /* The namespace of a DHCP exchange leaves no trace in the row. */
 static void leave_sandbox(struct goal *g, struct allocation *a)
 {
@@ -82,12 +84,17 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 	goal_fail(g, &wrapped);
 }
 
+/* result is NULL after a reclaim. */
 static void on_detached(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result UNUSED, int *fds UNUSED)
+	const void *result, int *fds UNUSED)
 {
-	if (err)
-		detach_failed(g, a, err);
-	else
+	const struct device_free_result *r = result;
+	struct err late;
+	const int rc = step_repeat(g, a, !err && r ? r->unfinished : NULL, &late);
+
+	if (err || rc < 0)
+		detach_failed(g, a, err ? err : &late);
+	else if (rc == 0)
 		leave_sandbox(g, a);
 }
 
@@ -105,7 +112,8 @@ void step_detach(struct goal *g, struct allocation *a)
 	struct device_alloc alloc = row_alloc(row);
 	struct device_attach request = {.allocation = &alloc,
 		.if_name = row->pod_if_name,
-		.sandbox_id = row->sandbox_id};
+		.sandbox_id = row->sandbox_id,
+		.is_repeated = {!a->is_repeating || now_ms() - a->wait_ms < RESET_MS, true}};
 	struct bare_config bare;
 	int fds[2];
 

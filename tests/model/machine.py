@@ -605,6 +605,8 @@ def stop(world, sandbox, early=False):
     box = world.sandboxes[sandbox]
     for answer, w in in_turn(world, world.rows_of(sandbox=sandbox), detach):
         yield answer, w.put("sandboxes", sandbox, None if answer == OK else replace(box, late=True))
+        if answer != OK:  # the answer came before the failure
+            yield OK, w.put("sandboxes", sandbox, replace(box, listed=False))
     # found in the list, without a notification
     gone = world.put("sandboxes", sandbox, replace(box, listed=False))
     for answer, w in in_turn(gone, gone.rows_of(sandbox=sandbox), detach):

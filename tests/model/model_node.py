@@ -26,6 +26,7 @@ import msgpack
 import address_pools
 import netclaim as nc
 import link_wishes
+import mprpc
 import multus
 import nri_wire as wire
 import procs as procs_module
@@ -582,11 +583,25 @@ class Machine:
         if not box or box.id not in self.pods.live:
             return SKIPPED, ""
         answer, text = self.pods.end(box, early)
-        if answer == OK:
+        if answer == OK and not self.keeps_devices(box):
             self.ended.append(self.boxes.pop(sandbox))
-        elif answer == UNASKED or early:
+        elif answer != REFUSED or early:
             box.leave()
         return answer, text
+
+    def keeps_devices(self, box):
+        """The devices return after the runtime has its answer. That work belongs to the step, so that a step
+        around it can kill a daemon meanwhile. Returns whether it has failed."""
+        def rows():
+            return [row for row in self.node.rows() if row.get("SandboxID") == box.id]
+
+        def is_over():
+            with contextlib.suppress(mprpc.Error, EOFError, OSError):
+                return all(row["State"] != "detaching" or row.get("Problem") for row in rows())
+        with contextlib.suppress(Lost, mprpc.Error, EOFError, OSError):
+            wait_for(is_over, 10, "the end of the detach")
+            return bool(rows())
+        return True
 
     def do_vanish(self, sandbox):
         box = self.boxes.get(sandbox)

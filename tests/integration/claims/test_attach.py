@@ -635,8 +635,7 @@ def test_driver_that_takes_longer_than_the_runtime_waits(at, netns, rundir):
     told = pod("sandbox-1", netns.path, uid=POD)
     assert plugin.event(RUN, told) == (0, "")
     assert plugin.event(STOP, told) == (0, "")
-    hook.wait_log("the detach takes longer than the runtime waits")
-    assert len(at.attached()) == 1
+    assert len(at.attached()) == 1 and "takes longer" not in hook.log
     released.set()
     at.statd.wait_log("devices detached from a sandbox that ends")
     assert plugin.event(REMOVE, told) == (0, "")

@@ -103,7 +103,7 @@ def test_sandbox_without_namespaces_keeps_its_device(node, sandbox, with_statd):
     assert node.manager.asked("device.detach") + node.manager.asked("device.reclaim") == []
     assert network_ready(claim)["status"] == "True"
     assert node.plugin.event(STOP, bare) == (0, "")
-    assert len(node.manager.asked("device.detach")) == 1
+    wait_for(lambda: len(node.manager.asked("device.detach")) == 1, 5, "the detach")
 
 
 def test_new_sandbox_without_namespaces_is_not_taken_for_the_host(node, sandbox):
