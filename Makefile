@@ -359,6 +359,7 @@ install: all mans
 	install -m 755 $(O)/statctl $(O)/netclaim-run $(DESTDIR)$(bindir)
 	install -m 644 README.md NEWS.md SECURITY.md LICENSE $(DESTDIR)$(docdir)
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs docs/*.md
+	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/pictures docs/pictures/*.svg
 	install -D -m 644 -t $(DESTDIR)$(docdir)/examples k8s/examples/*
 	install -m 644 completions/statctl $(DESTDIR)$(completionsdir)
 	install -m 644 completions/_statctl $(DESTDIR)$(zshcompletionsdir)

@@ -244,6 +244,7 @@ def write_site(out, mans):
     out.mkdir(parents=True)
     shutil.copy(ROOT / "scripts/website.css", out)
     shutil.copy(ROOT / "scripts/website.js", out)
+    shutil.copytree(ROOT / "docs/pictures", out / "docs/pictures")
     groups = navigation(mans)
     pages = {path: render((ROOT / path).read_text()) for path in markdown_files()}
     pages |= {pathlib.Path(f"man/{man.name}.scd"): render_man(man) for man in mans}

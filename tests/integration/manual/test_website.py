@@ -17,7 +17,7 @@ from procs import ROOT
 
 Search = Callable[[str], str]
 TAGS = """html meta title link header form input main nav script noscript section div span h1 h2 h3
-p br pre code a b i em strong ul ol li dl dt dd table thead tbody tr th td"""
+p br img pre code a b i em strong ul ol li dl dt dd table thead tbody tr th td"""
 
 
 @pytest.fixture(scope="module")
