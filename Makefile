@@ -9,7 +9,7 @@
 #	make check-part PART=NAME  run one part of the second tier (root, under twenty minutes)
 #	make check-feature FEATURE=NAME  run all tests of one feature, of both tiers (root)
 #	make check-list list the parts and the features
-#	make manifests  write k8s/crds, the chart's schema of networks and the names in k8s/parameters.yaml from the tables of fields
+#	make manifests  write the generated files: k8s/crds, the chart's schema, docs/reference and the lists in the manual pages
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
 #	make install    into $(DESTDIR)$(PREFIX), with systemd units; keeps an existing configuration in /etc
@@ -322,8 +322,9 @@ amd64 arm64:
 	+$(MAKE) --no-print-directory ARCH=$@ $(if $(filter $@,$(NATIVE)),deps,cross-deps)
 	+$(MAKE) --no-print-directory -j$(JOBS) ARCH=$@ all
 
-manifests: $(O)/statctl
-	scripts/manifests.py $< k8s
+manifests: all
+	scripts/manifests.py $(O)/statctl k8s
+	scripts/reference.py $(O) .
 
 format:
 	scripts/packages.sh format
@@ -360,6 +361,7 @@ install: all mans
 	install -m 644 README.md NEWS.md SECURITY.md LICENSE $(DESTDIR)$(docdir)
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs docs/*.md
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/pictures docs/pictures/*.svg
+	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/reference/man docs/reference/man/*.md
 	install -D -m 644 -t $(DESTDIR)$(docdir)/examples k8s/examples/*
 	install -m 644 completions/statctl $(DESTDIR)$(completionsdir)
 	install -m 644 completions/_statctl $(DESTDIR)$(zshcompletionsdir)
@@ -373,7 +375,7 @@ install: all mans
 		$(RELOCATE) $(DESTDIR)$(sysconfdir)/default/netclaim; }
 	$(foreach m,$(MANS),install -D -m 644 $(O)/man/$(m) $(DESTDIR)$(mandir)/man$(subst .,,$(suffix $(m)))/$(m) &&) true
 	$(Q)$(RELOCATE) $(addprefix $(DESTDIR)$(unitdir)/,$(SERVICES) netclaim-.service.d/10-common.conf) $(MAN_FILES) \
-		$(addprefix $(DESTDIR)$(docdir)/,README.md NEWS.md SECURITY.md $(wildcard docs/*.md))
+		$(addprefix $(DESTDIR)$(docdir)/,README.md NEWS.md SECURITY.md $(wildcard docs/*.md docs/reference/*.md docs/reference/man/*.md))
 	$(if $(filter $(SYSTEMD_SEARCHES),$(abspath $(unitdir))),,\
 		@echo "systemd does not search $(unitdir): to use the units, install with SYSTEMD_PREFIX=/usr/local" >&2)
 

@@ -21,6 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 MAN_NAME = r"\b((?:netclaim|statctl)[\w-]*)(</b>|`)?\((\d)\)"
 MARKDOWN_LINK = r"(?<!!)\[([^]]*)\]\(([^)\s]+)\)"
 HOME = pathlib.Path("README.md")
+MAN_AS_MARKDOWN = pathlib.Path("docs/reference/man")  # the site has the manual pages themselves instead
 SEARCH = pathlib.Path("search.md")  # no file: the place of the search page
 # A page with so many headings and characters has a table of contents.
 LONG_PAGE_HEADINGS = 4
@@ -103,6 +104,13 @@ def place_of(path):
     return path.with_suffix(".html") if path.suffix == ".scd" else None
 
 
+def in_man_page(file: pathlib.Path, fragment: str) -> tuple[pathlib.Path, str]:
+    """For a link into the Markdown of a manual page: the page's source, and mandoc's anchor of the section."""
+    headings = re.findall(r"^#+ (.*)$", (ROOT / file).read_text(), re.MULTILINE)
+    heading = next((heading for heading in headings if anchor(heading) == fragment), "")
+    return pathlib.Path(f"man/{file.stem}.scd"), heading.replace(" ", "_")
+
+
 def translate_links(text, path):
     """Links to files of the repository lead to their pages. What has no page keeps its name only."""
     def translate(match):
@@ -111,6 +119,8 @@ def translate_links(text, path):
             return match[0]
         file = pathlib.Path(os.path.normpath(path.parent / target))
         file = file / "README.md" if (ROOT / file / "README.md").exists() else file
+        if file.parent == MAN_AS_MARKDOWN:
+            file, fragment = in_man_page(file, fragment)
         place = place_of(file)
         if not place:
             return match[2]
@@ -246,7 +256,7 @@ def write_site(out, mans):
     shutil.copy(ROOT / "scripts/website.js", out)
     shutil.copytree(ROOT / "docs/pictures", out / "docs/pictures")
     groups = navigation(mans)
-    pages = {path: render((ROOT / path).read_text()) for path in markdown_files()}
+    pages = {path: render((ROOT / path).read_text()) for path in markdown_files() if path.parent != MAN_AS_MARKDOWN}
     pages |= {pathlib.Path(f"man/{man.name}.scd"): render_man(man) for man in mans}
     sections = {path: sections_of(content) for path, content in pages.items()}
     (out / "search-index.js").write_text(search_index(sections))
