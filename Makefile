@@ -361,6 +361,7 @@ install: all mans
 	install -m 644 README.md NEWS.md SECURITY.md LICENSE $(DESTDIR)$(docdir)
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs docs/*.md
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/pictures docs/pictures/*.svg
+	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/reference docs/reference/*.md
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs/reference/man docs/reference/man/*.md
 	install -D -m 644 -t $(DESTDIR)$(docdir)/examples k8s/examples/*
 	install -m 644 completions/statctl $(DESTDIR)$(completionsdir)

@@ -2,10 +2,11 @@
 #include "dmgr-dummy/type.h"
 
 static RECORD(rec_dummy_config, struct dummy_config, "dummy", NULL,
-	"dummy interfaces, which are created on demand and need no hardware",
-	REC_BOOL(struct dummy_config, enabled, "enabled", REC_OPTIONAL, "whether they are offered; default false"),
+	"Dummy interfaces, which are created on demand and need no hardware; see netclaim-dmgr-dummy(8).",
+	REC_BOOL(struct dummy_config, enabled, "enabled", REC_OPTIONAL,
+		"Whether the manager is used. The default is `false`."),
 	REC_INT(struct dummy_config, count, "count", REC_OPTIONAL, 0, DUMMY_MAX_COUNT,
-		"number of interfaces to offer, named dummy0, dummy1 and so on; default 0"));
+		"The number of interfaces to offer, named dummy0, dummy1 and so on. The default is 0."));
 
 static void set_defaults(void *config)
 {

@@ -130,27 +130,37 @@ static int check_iface(const void *rec, struct err *err)
 static RECORD(rec_macvlan_iface, struct macvlan_iface, "an interface", check_iface,
 	"an interface whose children are offered",
 	REC_STR(struct macvlan_iface, parent, "parentIfName", REC_REQUIRED, 0, check_parent,
-		"name of the parent on the host; with group also a pattern, a MAC address, or " PARENT_DEFAULT
-		" for the interface of the default route"),
+		"The name or an alternative name of the parent. If the entry has a `group`, the value can "
+		"also be a pattern, a MAC address, or `@default` for the interface of the default route."),
 	REC_STR(struct macvlan_iface, group, "group", REC_OPTIONAL, 0, check_group,
-		"names the devices GROUP-N, and a pool selects them by it; a DNS label of at most 40 characters"),
+		"A DNS label of at most 40 characters. The entry's devices are named `GROUP-N`, and a pool's "
+		"filter selects them with its list `groups`. By default the entry has no group."),
 	REC_INT(struct macvlan_iface, vlan, "vlan", REC_OPTIONAL, 1, 4094,
-		"VLAN of the parent that the children are in; with the type vlan there is one child"),
+		"The VLAN of the children, by default none. With the type `vlan` there is only one child."),
 	REC_INT(struct macvlan_iface, count, "count", REC_OPTIONAL, 0, CHILD_MAX_COUNT,
-		"number of children that pods can have at a time; default 0"),
+		"How many children pods can have at the same time. The default is 0."),
 	REC_ENUM(struct macvlan_iface, type, "type", REC_OPTIONAL, enum child_type,
 		child_type_names,
-		"kind of children, where bridge is a veth on a parent that is a bridge; default: the claim's, or macvlan"),
+		"The kind of the children, where `bridge` is a veth on a parent that is a bridge. If the "
+		"entry has neither `type` nor `mode`, each claim chooses `macvlan`, `ipvlan` or `vlan`, and "
+		"the default is `macvlan`."),
 	REC_ENUM(struct macvlan_iface, mode, "mode", REC_OPTIONAL, enum child_mode,
-		child_mode_names, "mode of macvlan or ipvlan; default bridge or l2"),
+		child_mode_names,
+		"For macvlan: `bridge`, the default, `private`, `vepa`, `source` or `passthru`. For ipvlan: "
+		"`l2`, the default, `l3` or `l3s`. See ip-link(8)."),
 	REC_STRLIST(struct macvlan_iface, sources, "sourceMACs", REC_MAC, CHILD_MAX_SOURCES,
-		check_mac, "senders that a child in mode source receives from"),
+		check_mac,
+		"For the mode `source`: the MAC addresses of the only senders from which a child receives "
+		"frames."),
 	REC_BOOL(struct macvlan_iface, shared, "shared", REC_OPTIONAL,
-		"offer one device that count claims can share; default false"),
+		"With `true`, the entry offers a single device, such as `eth0-shared`, that up to `count` "
+		"claims can use at the same time. The default is `false`."),
 	REC_STR(struct macvlan_iface, bandwidth, "bandwidth", REC_OPTIONAL, 0, check_bandwidth,
-		"bits per second that the shares may book, like 10G; default: the link's speed"),
+		"For a shared entry: the bits per second that claims can book in total, such as `10G`. The "
+		"default is the link speed of the parent's adapter."),
 	REC_BOOL(struct macvlan_iface, host_access, "hostAccess", REC_OPTIONAL,
-		"the node reaches its macvlan children by their addresses; default false"));
+		"With `true`, the node can reach the macvlan children at their IP addresses. The default is "
+		"`false`."));
 
 /* A parent that occurs twice without a group is refused with its line by statd. */
 static int check_labels(const struct macvlan_config *c, size_t at, struct err *err)
@@ -195,11 +205,12 @@ static int check_config(const void *rec, struct err *err)
 }
 
 static RECORD(rec_macvlan_config, struct macvlan_config, "macvlan", check_config,
-	"macvlan, ipvlan and VLAN children of interfaces of the host, and ports of its bridges",
+	"The macvlan, ipvlan and VLAN interfaces on interfaces of the host, and the ports of its bridges.",
 	REC_BOOL(struct macvlan_config, enabled, "enabled", REC_OPTIONAL,
-		"whether children are offered; default false"),
+		"Whether the manager is used. The default is `false`."),
 	REC_RECS(struct macvlan_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct macvlan_iface, &rec_macvlan_iface, "the parents of the children"));
+		struct macvlan_iface, &rec_macvlan_iface,
+		"The parent interfaces, and the children that are offered on each."));
 
 static void set_defaults(void *config)
 {

@@ -18,13 +18,16 @@ static int check_iface(const void *rec, struct err *err)
 static RECORD(rec_rxqueue_iface, struct rxqueue_iface, "an interface",
 	check_iface, "an interface whose receive queues are offered",
 	REC_STR(struct rxqueue_iface, if_name, "ifName", REC_REQUIRED, 0, check_if_name,
-		"name of the adapter's interface on the host"),
+		"The name of the adapter's interface on the host."),
 	REC_INT(struct rxqueue_iface, count, "count", REC_OPTIONAL, 1, MAX_QUEUES,
-		"receive queues to reserve for pods, the highest first; at least one more must be active. Default 1"),
+		"The number of receive queues to reserve for pods, the highest first. At least one more queue "
+		"must be active. The default is 1."),
 	REC_BOOL(struct rxqueue_iface, header_split, "headerSplit", REC_OPTIONAL,
-		"turn on tcp-data-split, for zero-copy receive of io_uring; default false"),
+		"Turns on the ethtool setting `tcp-data-split`, for zero-copy receive with io_uring. The "
+		"default is `false`."),
 	REC_INT(struct rxqueue_iface, split_threshold, "headerSplitThreshold", REC_OPTIONAL, 0, UINT16_MAX,
-		"smaller packets are not split (hds-thresh); default 0, which io_uring needs"));
+		"Packets with fewer bytes are not split (`hds-thresh`). The default is 0, which io_uring "
+		"needs."));
 
 static int check_config(const void *rec, struct err *err)
 {
@@ -36,10 +39,14 @@ static int check_config(const void *rec, struct err *err)
 }
 
 static RECORD(rec_rxqueue_config, struct rxqueue_config, "rxQueue",
-	check_config, "receive queues of network adapters, each of which is leased to one pod",
-	REC_BOOL(struct rxqueue_config, enabled, "enabled", REC_OPTIONAL, "whether queues are offered; default false"),
+	check_config,
+	"Receive queues of network adapters, each of which is leased to one pod; see "
+	"netclaim-dmgr-rxqueue(8).",
+	REC_BOOL(struct rxqueue_config, enabled, "enabled", REC_OPTIONAL,
+		"Whether the manager is used. The default is `false`."),
 	REC_RECS(struct rxqueue_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
-		struct rxqueue_iface, &rec_rxqueue_iface, "the adapters whose queues are offered, one device for each"));
+		struct rxqueue_iface, &rec_rxqueue_iface,
+		"The adapters whose queues are offered, with one device for each adapter."));
 
 static void set_defaults(void *config)
 {

@@ -27,28 +27,37 @@ static int check_nic(const char *text, struct err *err)
 static RECORD(rec_sriov_iface, struct sriov_iface, "an interface", NULL,
 	"a physical function whose virtual functions are made at start",
 	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_link_pattern,
-		"name, alternative name or MAC address of the physical function's interface, or a pattern for all that match"),
+		"The name, an alternative name or the MAC address of the PF's interface, or a pattern."),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
-		"virtual functions to create if it has none; existing ones are kept. Default 0; in a cluster it cannot be changed"),
+		"The number of VFs to create if the PF has none. Existing VFs are kept. The default is 0. In "
+		"a cluster the field cannot be changed."),
 	REC_BOOL(struct sriov_iface, any_count, "anyCount", REC_OPTIONAL,
-		"accept another number of existing VFs than vfCount, and create fewer if the adapter supports fewer; default false"),
+		"With `true`, a PF that already has another number of VFs is accepted and not reported. A PF "
+		"that supports fewer than `vfCount` VFs gets as many as it supports. The default is `false`."),
 	REC_BOOL(struct sriov_iface, bring_up, "bringUp", REC_OPTIONAL,
-		"bring its link up whenever it is down. Default false: its virtual functions then have the fault no-carrier"));
+		"With `true`, the manager brings the PF up whenever it is down, unless a claim has the PF. "
+		"With `false`, the default, the VFs of a PF that is down have the fault `no-carrier`."));
 
 static RECORD(rec_sriov_config, struct sriov_config, "sriov", NULL,
-	"virtual functions of network adapters with SR-IOV, and whole adapters",
-	REC_BOOL(struct sriov_config, enabled, "enabled", REC_OPTIONAL, "whether functions are offered; default false"),
+	"The VFs of SR-IOV adapters, and whole NICs.",
+	REC_BOOL(struct sriov_config, enabled, "enabled", REC_OPTIONAL,
+		"Whether the manager is used. The default is `false`."),
 	REC_STR(struct sriov_config, sysfs_root, "sysBusPCIDevPath", REC_OPTIONAL, 0,
-		check_absolute, "mount point of the host's sysfs, despite the name; empty or absent: as the manager was started"),
+		check_absolute,
+		"The mount point of the host's sysfs, despite the name. The default is the directory with "
+		"which the manager was started."),
 	REC_RECS(struct sriov_config, ifaces, "ifaces", REC_OPTIONAL, MAX_IFACES,
 		struct sriov_iface, &rec_sriov_iface,
-		"physical functions that get virtual functions. Existing ones of others are offered too, unless onlyIfaces is set"),
+		"The PFs on which the manager creates VFs. The existing VFs of other PFs are offered too, "
+		"unless `onlyIfaces` is set."),
 	REC_BOOL(struct sriov_config, only_ifaces, "onlyIfaces", REC_OPTIONAL,
-		"offer no function of an adapter that neither ifaces nor nics names; default false"),
+		"With `true`, the manager offers only the devices of the NICs in `ifaces` and `nics`. The "
+		"default is `false`."),
 	REC_BOOL(struct sriov_config, reset_functions, "resetFunctions", REC_OPTIONAL,
-		"bind a function to its driver again after each claim, so that no setting of a pod remains; default false"),
+		"With `true`, the manager unbinds a VF from its driver and binds it again after each claim, "
+		"so that no setting of a pod remains. The default is `false`."),
 	REC_STRLIST(struct sriov_config, nics, "nics", REC_ADDRESSES, MAX_IFACES, check_nic,
-		"adapters to offer whole: names, MAC or PCI addresses, or patterns of them"));
+		"The NICs to offer whole, given by names, MAC addresses, PCI addresses or patterns."));
 
 static void set_defaults(void *config)
 {

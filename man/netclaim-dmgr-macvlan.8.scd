@@ -69,56 +69,82 @@ until that claim ends.
 
 # CONFIGURATION
 
-_deviceManagerConfigs.macvlan_ in *netclaim*(5) has the fields _enabled_ and _ifaces_. _ifaces_ is a
-list of up to 256 entries, which together can have at most 4096 children. A network of the type
-_macvlan_, _ipvlan_ or _bridge_ is expanded to one such entry, whose _group_ is the network's name.
-An entry has these fields:
+These fields are in _deviceManagerConfigs.macvlan_ of *netclaim*(5). The entries of _ifaces_ together can have
+at most 4096 children. A network of the type _macvlan_, _ipvlan_ or _bridge_ is expanded to one such entry,
+whose _group_ is the network's name.
 
-_parentIfName_
+; begin list: fields spec.deviceManagerConfigs.macvlan
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_enabled_ (boolean)
+	Whether the manager is used. The default is _false_.
+
+_ifaces_ (list of up to 256)
+	The parent interfaces, and the children that are offered on each.
+
+_ifaces[].parentIfName_ (text, required)
 	The name or an alternative name of the parent. If the entry has a _group_, the value can also be a
-	pattern, a MAC address or _@default_; see *CHOOSING THE PARENT*. Required.
+	pattern, a MAC address, or _@default_ for the interface of the default route.
 
-_group_
-	A DNS label of at most 40 characters. The entry's devices are named after the group, and a pool's
-	filter selects them with its list _groups_. Two entries cannot have the same group. Several entries
-	can have the same parent, but at most one of these entries can be without a group.
+	See *CHOOSING THE PARENT*.
 
-_vlan_
-	The VLAN of the children, from 1 to 4094; see *VLANS*.
+_ifaces[].group_ (text)
+	A DNS label of at most 40 characters. The entry's devices are named _GROUP-N_, and a pool's filter
+	selects them with its list _groups_. By default the entry has no group.
 
-_count_
+	Two entries cannot have the same group. Several entries can have the same parent, but at most one of
+	these entries can be without a group.
+
+_ifaces[].vlan_ (integer, 1 to 4094)
+	The VLAN of the children, by default none. With the type _vlan_ there is only one child.
+
+	See *VLANS*.
+
+_ifaces[].count_ (integer, 0 to 4096)
 	How many children pods can have at the same time. The default is 0.
 
-_type_
-	_macvlan_, _ipvlan_, _vlan_ or _bridge_; see *BRIDGES* for the last. If the entry has neither _type_
-	nor _mode_, each claim chooses _macvlan_, _ipvlan_ or _vlan_, and the default is _macvlan_.
+_ifaces[].type_ (_macvlan_, _ipvlan_, _vlan_ or _bridge_)
+	The kind of the children, where _bridge_ is a veth on a parent that is a bridge. If the entry has
+	neither _type_ nor _mode_, each claim chooses _macvlan_, _ipvlan_ or _vlan_, and the default is
+	_macvlan_.
 
-_mode_
-	For macvlan: _bridge_ (the default), _private_, _vepa_, _source_ or _passthru_. For ipvlan: _l2_
-	(the default), _l3_ or _l3s_. See *ip-link*(8). In the mode _passthru_ the entry has only one
-	device, which gets all traffic of the parent. That device is not offered while the node uses the parent.
+	See also *BRIDGES*.
 
-_sourceMACs_
-	For the mode _source_: up to 64 MAC addresses. A child receives frames only from these senders.
+_ifaces[].mode_ (_private_, _vepa_, _bridge_, _passthru_, _source_, _l2_, _l3_ or _l3s_)
+	For macvlan: _bridge_, the default, _private_, _vepa_, _source_ or _passthru_. For ipvlan: _l2_, the
+	default, _l3_ or _l3s_. See *ip-link*(8).
 
-_shared_
-	With _true_, the entry offers a single device, such as _eth0-shared_. Up to _count_ claims can use
-	this device at the same time, and each claim gets its own child. The device has the capacities
-	_interfaces_ and _bandwidth_, and each claim consumes 1 of _interfaces_.
+	In the mode _passthru_ the entry has only one device, which gets all traffic of the parent. That device
+	is not offered while the node uses the parent.
 
-	If the entry has a _group_, you can change _shared_ while claims have devices. The manager
-	reports both the numbered devices and the shared device to statd, and marks the form that it does
-	not offer as _spare_. *statctl* lists a spare device only while a claim has that device.
+_ifaces[].sourceMACs_ (list of up to 64)
+	For the mode _source_: the MAC addresses of the only senders from which a child receives frames.
 
-_bandwidth_
-	For a shared entry: the bits per second that claims can book in total, such as _10G_. The default
-	is the link speed of the parent's adapter. For a bond, the default is the speed of its fastest
-	adapter. If the speed is unknown, claims cannot book bandwidth.
+_ifaces[].shared_ (boolean)
+	With _true_, the entry offers a single device, such as _eth0-shared_, that up to _count_ claims can use
+	at the same time. The default is _false_.
 
-_hostAccess_
-	With _true_, the node can reach the macvlan children at their IP addresses; see *HOST ACCESS*. The
-	default is _false_. The field needs the type _macvlan_ and the mode _bridge_, and is refused
-	together with _vlan_.
+	Each claim gets its own child. The device has the capacities _interfaces_ and _bandwidth_, and each
+	claim consumes 1 of _interfaces_.
+
+	If the entry has a _group_, you can change _shared_ while claims have devices. The manager reports both
+	the numbered devices and the shared device to statd, and marks the form that it does not offer as
+	_spare_. *statctl* lists a spare device only while a claim has that device.
+
+_ifaces[].bandwidth_ (text)
+	For a shared entry: the bits per second that claims can book in total, such as _10G_. The default is the
+	link speed of the parent's adapter.
+
+	For a bond, the default is the speed of its fastest adapter. If the speed is unknown, claims cannot book
+	bandwidth.
+
+_ifaces[].hostAccess_ (boolean)
+	With _true_, the node can reach the macvlan children at their IP addresses. The default is _false_.
+
+	See *HOST ACCESS*. The field needs the type _macvlan_ and the mode _bridge_, and is refused together
+	with _vlan_.
+
+; end list
 
 Two entries with the same parent and the same VLAN conflict in these cases:
 

@@ -80,41 +80,62 @@ retries until it has such a configuration, and while statd is down.
 
 These fields are in _deviceManagerConfigs.sriov_ of *netclaim*(5):
 
-_enabled_
-	Whether the manager is used. The default is false.
+; begin list: fields spec.deviceManagerConfigs.sriov
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_sysBusPCIDevPath_
-	The path of sysfs. The field is optional. If it is set, it must equal the directory of
-	*--sysfs-root*, because a process with a capability opens no path that another process
-	chooses. Otherwise dmgr-sriov refuses the configuration, and its message names the
-	option to use.
+_enabled_ (boolean)
+	Whether the manager is used. The default is _false_.
 
-_ifaces_
-	The PFs on which dmgr-sriov creates VFs. Each entry has _ifName_, the name or an
-	alternative name of the PF's interface, and _vfCount_, the number of VFs, by default 0.
+_sysBusPCIDevPath_ (text)
+	The mount point of the host's sysfs, despite the name. The default is the directory with which the
+	manager was started.
 
-	With _bringUp: true_, dmgr-sriov brings the PF up whenever it is down, unless a claim
-	has the PF. With _anyCount: true_, dmgr-sriov does not report a PF that already has
-	another number of VFs. A PF that supports fewer than _vfCount_ VFs then gets as many as
-	it supports.
+	If it is set, it must equal the directory of *--sysfs-root*, because a process with a capability opens
+	no path that another process chooses. Otherwise dmgr-sriov refuses the configuration, and its message
+	names the option to use.
 
-	_ifName_ can also be a MAC address, or a pattern as in _nics_. The entry then applies
-	to each matching PF that supports SR-IOV, including PFs that are plugged in later. If
-	two entries give one PF different numbers, the first entry applies. *statctl status*
-	reports such a conflict, and also an entry that matches no PF. In both cases the
-	configuration does not count as applied.
+_ifaces_ (list of up to 1024)
+	The PFs on which the manager creates VFs. The existing VFs of other PFs are offered too, unless
+	_onlyIfaces_ is set.
 
-_onlyIfaces_
-	If true, dmgr-sriov offers only the devices of the NICs in _ifaces_ and _nics_. Set it
-	if another program manages the VFs of the other NICs. A claim keeps a VF that it
-	already has. The default is false.
+_ifaces[].ifName_ (text, required)
+	The name, an alternative name or the MAC address of the PF's interface, or a pattern.
 
-_resetFunctions_
-	If true, dmgr-sriov unbinds a VF from its driver and binds it again at each unprepare.
-	The default is false. See *RESTORED SETTINGS*.
+	A pattern is written as in _nics_. With a pattern or a MAC address, the entry applies to each matching
+	PF that supports SR-IOV, including PFs that are plugged in later. If two entries give one PF different
+	numbers, the first entry applies. *statctl status* reports such a conflict, and also an entry that
+	matches no PF. In both cases the configuration does not count as applied.
 
-_nics_
-	The NICs to offer whole. See *WHOLE NICS*.
+_ifaces[].vfCount_ (integer, 0 to 65535)
+	The number of VFs to create if the PF has none. Existing VFs are kept. The default is 0. In a cluster
+	the field cannot be changed.
+
+_ifaces[].anyCount_ (boolean)
+	With _true_, a PF that already has another number of VFs is accepted and not reported. A PF that
+	supports fewer than _vfCount_ VFs gets as many as it supports. The default is _false_.
+
+_ifaces[].bringUp_ (boolean)
+	With _true_, the manager brings the PF up whenever it is down, unless a claim has the PF. With _false_,
+	the default, the VFs of a PF that is down have the fault _no-carrier_.
+
+_onlyIfaces_ (boolean)
+	With _true_, the manager offers only the devices of the NICs in _ifaces_ and _nics_. The default is
+	_false_.
+
+	Set it if another program manages the VFs of the other NICs. A claim keeps a VF that it already has.
+
+_resetFunctions_ (boolean)
+	With _true_, the manager unbinds a VF from its driver and binds it again after each claim, so that no
+	setting of a pod remains. The default is _false_.
+
+	See *RESTORED SETTINGS*.
+
+_nics_ (list of up to 1024)
+	The NICs to offer whole, given by names, MAC addresses, PCI addresses or patterns.
+
+	See *WHOLE NICS*.
+
+; end list
 
 dmgr-sriov creates VFs once, when it has received its configuration:
 

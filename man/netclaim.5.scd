@@ -63,204 +63,382 @@ _metadata.name_
 	The name of the node, which is also the name of its pool in ResourceSlices. If statd
 	is started with *--node-name*, the names must be equal.
 
-_spec.driverName_
-	The name of the DRA driver and of the NRI plugin: a DNS name of at most 63
-	characters that begins with a letter. The default is _networkdriver.cilium.io_.
+; begin list: fields spec spec.
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_spec.draRegistrationRetryInterval_
-	Seconds between two attempts to register with the kubelet. The default is 1.
+_spec.driverName_ (text)
+	The name of the DRA driver and of the NRI plugin: a DNS name of at most 63 characters that begins with a
+	letter. The default is _networkdriver.cilium.io_. If you change it, change the driver's RBAC rules and
+	admission policies too.
 
-_spec.draRegistrationTimeout_
-	Seconds after which an attempt fails. The default is 5.
+_spec.draRegistrationRetryInterval_ (integer, 1 to 86400)
+	The seconds between two attempts to register with the kubelet. The default is 1.
 
-_spec.draRegistrationMaxAttempts_
-	Attempts after which *netclaim-draplugind*(8) reports the registration as failed; it
-	continues to try. The default is 10.
+_spec.draRegistrationTimeout_ (integer, 1 to 86400)
+	The seconds after which an attempt to register with the kubelet fails. The default is 5.
 
-_spec.networks_
-	Up to 256 networks for pods. They are a short form of _deviceManagerConfigs_, _pools_ and _addressPools_.
+_spec.draRegistrationMaxAttempts_ (integer, 1 to 1000000)
+	The attempts after which *netclaim-draplugind*(8) reports the registration as failed; it continues to
+	try. The default is 10.
 
-_spec.sharedNetworks_
+_spec.networks_ (list of up to 256)
+	The networks for pods. Each is a short form of entries in _deviceManagerConfigs_, _pools_ and
+	_addressPools_. See *Networks*.
+
+_spec.sharedNetworks_ (boolean)
 	The default of _shared_ for the networks that support it. The default is _false_.
 
-_spec.multusAttributes_
-	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_. A pod needs that if it also has a
-	device from Multus. By default only the networks with _definitions_ get the field, and only if
-	_DRIVER/NAME_ has at most 64 bytes.
+_spec.multusAttributes_ (boolean)
+	Whether the pool of each network gets _extendedResourceName: DRIVER/NAME_. A pod needs that if it also
+	has a device from Multus after 4.3. By default only the networks with _definitions_ get the field, and
+	only if _DRIVER/NAME_ has at most 64 bytes.
 
-_spec.multusAnnotation_
-	Has no effect here: only the chart's value of this name enables the Multus annotation of pods. The field is
-	accepted, with _enabled_ and _besideMultus_, because *statctl convert* can print it beside _networks_.
-	*statctl check* warns of it in a configuration.
+_spec.multusAnnotation_ (object)
+	This field has no effect here: only the chart's value of this name enables the Multus annotation of
+	pods.
 
-_spec.deviceManagerConfigs_
-	One section per device manager. A manager is used if its section has _enabled:
-	true_; the driver is ready when all of these managers have sent their inventory.
+	The field is accepted because *statctl convert* can print it beside _networks_. *statctl check* warns of
+	it in a configuration.
 
-_spec.pools_
-	The logical pools in which devices are offered.
+_spec.multusAnnotation.enabled_ (boolean)
+	Whether the networks expect addresses from the pods' annotation. The default is _false_.
 
-_spec.addressPools_
-	IP addresses for the interfaces of pods.
+_spec.multusAnnotation.besideMultus_ (boolean)
+	Whether Multus is still installed. The default is _false_.
 
-_spec.clusterSubnets_
-	Up to 32 subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, even if
-	a route of a claim covers them; see *What stays on eth0*.
+_spec.deviceManagerConfigs_ (object)
+	One section for each device manager. A manager is used if its section has _enabled: true_. See *Device
+	managers*.
 
-_spec.nodesViaEth0_
-	With _true_, pods reach the _InternalIP_ and _ExternalIP_ addresses of all Nodes, their own included, and the endpoints
-	of the API server through eth0, even if a claimed interface's subnet or routes cover them. NetworkPolicies then apply
-	to these connections. *netclaim-operatord*(8) passes the addresses on together with those of load balancers, and pods
-	treat them alike; see *What stays on eth0*. Without the operator the field has no effect, and *statctl status* says so.
-	The default is _false_.
+	The driver is ready when all of these managers have sent their inventory.
 
-_spec.clusterID_
-	A DNS name from which _interface.stableMAC_ derives MAC addresses. It must be the same on all
-	nodes, and differ between clusters in one network. The default is the UID of the namespace
-	_kube-system_, which is read when the first claim needs it. If claims are read from files, the default is the
-	node's name, and on a standalone host that name together with _/etc/machine-id_. To move a service between
-	standalone hosts with its MAC address, give the hosts the same _clusterID_.
+_spec.pools_ (list of up to 1024)
+	The logical pools in which devices are offered. A device belongs to the first pool whose filter matches
+	it: preferred pools first, then in alphabetical order. A device in no pool is not offered. See *Pools*.
 
-_spec.deviceTaints_
-	The taints of devices with faults.
+_spec.deviceAttributes_ (list of up to 1024)
+	Further attributes of devices for selectors and constraints, such as a rail. The values of an entry
+	replace those of the pool and of earlier entries. See *Attributes*.
+
+_spec.addressPools_ (list of up to 1024)
+	The sources of IP addresses for pods. A claim names an address pool in _interface.addressPool_, and gets
+	an address of each of its families. See *Address pools*.
+
+_spec.clusterSubnets_ (list of up to 32)
+	The subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, even if a
+	route of a claim covers them.
+
+	See *What stays on eth0*, also for what happens without the field.
+
+_spec.nodesViaEth0_ (boolean)
+	With _true_, pods reach all Nodes and the API server through eth0, even if a claimed interface's subnet
+	or routes cover their addresses. It needs netclaim's operator. The default is _false_.
+
+	The addresses are the _InternalIP_ and _ExternalIP_ addresses of all Nodes, the pod's own included, and
+	the endpoints of the API server. NetworkPolicies then apply to these connections.
+	*netclaim-operatord*(8) passes the addresses on together with those of load balancers, and pods treat
+	them alike; see *What stays on eth0*. Without the operator the field has no effect, and *statctl status*
+	says so.
+
+_spec.clusterID_ (text)
+	A DNS name from which _interface.stableMAC_ derives MAC addresses. It must be the same on all nodes, and
+	differ between clusters in one network. The default is the UID of the cluster's system namespace, or on
+	a host the host's name.
+
+	That namespace is _kube-system_. Its UID is read when the first claim needs it. If claims are read from
+	files, the default is the node's name, and on a standalone host that name together with
+	_/etc/machine-id_. To move a service between standalone hosts with its MAC address, give the hosts the
+	same _clusterID_.
+
+_spec.deviceTaints_ (object)
+	The effects of the taints of devices with faults: _None_ for no taint, _NoSchedule_ for no further
+	claims, or _NoExecute_ to evict pods too. See *Taints of devices*.
+
+; end list
 
 ## Networks
 
 A network stands for an entry in a manager's section, a preferred pool and an address pool. All three
 have the network's name. *statctl check --expand* prints them, and _docs/networks.md_ has examples.
+A field that a pool or an address pool has too follows the rules under *Pools* or *Address pools*.
 
-_name_
-	Up to 40 lowercase letters, digits and dashes. No other network or pool may have the same name. If the
-	network has addresses of its own, no address pool may have the name either. In a ClusterConfig, several
-	entries may have the same name if their _nodeSelector_ differs; a node gets the first entry that selects it.
+; begin list: fields spec.networks[]
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_nodeSelector_
+_name_ (text, up to 40 bytes, required)
+	The name by which pods ask for the network, in lowercase letters, digits and dashes. Its pool and its
+	address pool have this name too.
+
+	No other network or pool may have the same name. If the network has addresses of its own, no address
+	pool may have the name either. In a ClusterConfig, several entries may have the same name if their
+	_nodeSelector_ differs; a node gets the first entry that selects it.
+
+_nodeSelector_ (object)
 	In a ClusterConfig: the nodes that get this entry, by default all nodes. Write either labels with their
-	values, as in a pod, or _matchLabels_ and _matchExpressions_. The operator applies the selector. A node
-	refuses a NodeConfig that has this field.
+	values, as in a pod, or _matchLabels_ and _matchExpressions_.
 
-_definitions_
-	Up to 64 NetworkAttachmentDefinitions. A pod that names one of them in the annotation of Multus gets this
-	network. Each is _NAMESPACE/NAME_, or _NAME_ for that name in all namespaces. The chart uses the list if
-	its value _multusAnnotation_ is enabled. The list also turns on _spec.multusAttributes_ for the network.
+	The operator applies the selector. A node refuses a NodeConfig that has this field.
 
-_replacesResource_
-	The resource of a device plugin, such as _intel.com/sriov\_netdevice_, that the network's pods request beside
-	their annotation of Multus. The chart's admission policy removes that request.
+_definitions_ (list of up to 64)
+	NetworkAttachmentDefinitions, each as _NAMESPACE/NAME_, or as _NAME_ for that name in all namespaces. A
+	pod that names one of them in the annotation of Multus gets this network.
 
-_type_
-	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on an existing bridge of the node,
-	see *netclaim-dmgr-macvlan*(8); _sriov_, a VF; _nic_, a whole NIC; or _infiniband_, an InfiniBand VF with its
-	RDMA device. The other fields treat _infiniband_ like _sriov_, but it has no _vlan_, _dhcp_, _antiSpoofing_ or
-	MAC address.
+	The chart uses the list if its value _multusAnnotation_ is enabled. The list also turns on
+	_spec.multusAttributes_ for the network.
 
-_parent_
-	An interface of the node, given by its name, a pattern or its MAC address. For _nic_ it can also be a PCI
-	address or a pattern of PCI addresses. For _macvlan_, _ipvlan_ and _bridge_ exactly one interface must
-	match; _sriov_ and _nic_ use all interfaces that match. For _macvlan_ and _ipvlan_ the default is the interface
-	of the default route. The other types have no default.
+_replacesResource_ (text)
+	The resource of a device plugin, such as _intel.com/sriov\_netdevice_, that the network's pods request
+	beside their annotation of Multus. The chart's admission policy removes that request. By default none is
+	removed.
 
-_vlan_
-	The VLAN of the network's pods, from 1 to 4094. Not for _nic_. For _bridge_ the bridge must filter VLANs.
+_type_ (_macvlan_, _ipvlan_, _bridge_, _sriov_, _nic_ or _infiniband_)
+	What a pod gets: _macvlan_, the default; _ipvlan_; _bridge_, a veth on an existing bridge of the node;
+	_sriov_, a VF; _nic_, a whole NIC; or _infiniband_, an InfiniBand VF with its RDMA device.
 
-_mtu_
-	The MTU of the pods' interfaces, from 68 to 65535 and at most the MTU of the parent. The field stands for
-	_parameters.interface.mtu_. A network that has both must give them the same value.
+	*netclaim-dmgr-macvlan*(8) describes bridges. The other fields treat _infiniband_ like _sriov_, but it
+	has no _vlan_, _dhcp_, _antiSpoofing_ or MAC address.
 
-_count_
-	The number of devices on a node. The default is 64. If the networks would then exceed the node's limit of
-	4096 devices, they get equal shares of the devices that are left. Not for _nic_.
+_parent_ (text, up to 127 bytes)
+	An interface of the node, given by its name, a pattern or its MAC address. For _macvlan_ and _ipvlan_
+	the default is the interface of the default route. The other types have no default.
 
-	For _sriov_, _count_ is the number of VFs that the network gets on each adapter. If several networks have the
-	identical _parent_, the first network gets the first VFs, and the second network the next VFs; the default
-	is 8 each. If only one network has that _parent_, it gets all VFs by default. On an adapter without VFs,
-	netclaim creates the VFs that the networks need, by default 8 for each network, and brings the PF up.
+	For _nic_ it can also be a PCI address or a pattern of PCI addresses. For _macvlan_, _ipvlan_ and
+	_bridge_ exactly one interface must match; _sriov_ and _nic_ use all interfaces that match.
 
-_shared_
-	With _true_ a node publishes one device, _NAME-shared_, in place of the devices _NAME-0_, _NAME-1_
-	and so on. Up to _count_ claims can use that device. Each resource limit or request can then get only one
-	interface; a pod that asks for more in one limit or request stays Pending. Not for _sriov_, _nic_ and the mode
-	_passthru_.
+_vlan_ (integer, 1 to 4094)
+	The VLAN of the network's pods, by default none. Not for _nic_. For _bridge_ the bridge must filter
+	VLANs.
 
-	Changing the field does not disturb pods that run or are scheduled, and these pods count against _count_. If
-	the API server lacks the feature _DRAConsumableCapacity_, the node publishes the numbered devices, and
-	*statctl status* reports that.
+_mtu_ (integer, 68 to 65535)
+	The MTU of the pods' interfaces, at most the MTU of the parent. By default netclaim sets none.
 
-_mode_, _hostAccess_
-	As for the manager _macvlan_. Not for _bridge_, _sriov_ and _nic_.
+	The field stands for _parameters.interface.mtu_. A network that has both must give them the same value.
 
-_subnet_, _range_, _gateway_
-	Pods get addresses from this subnet. _range_ is written as _192.168.1.200-192.168.1.239_, as
-	_192.168.1.200-239_, as a CIDR or as one address. Without _range_, pods can get any address of the subnet
-	except the gateway, the first host address and, in IPv4, the last host address. Routers usually have those
-	two addresses. In a /30 or /31 they are not left out.
+_count_ (integer, 1 to 4096)
+	The number of devices on a node, by default 64. For _sriov_ and _infiniband_ it is the number of VFs on
+	each adapter, by default all that the adapter has, or 8. Not for _nic_.
 
-_exclude_
-	Addresses that this network's pods do not get: up to 256 entries, each written like a _range_. The entries may
-	split the network's ranges into at most 64 pieces. They do not apply to the range of a StatefulSet.
+	If the networks would exceed the node's limit of 4096 devices with the default, they get equal shares of
+	the devices that are left.
 
-_address_
-	Instead of _range_: one address, such as _192.168.1.53/24_. If _subnet_ is given, the prefix length can be
-	omitted. If a network has only one address of a family, that address is a _fixed address_, even if it is
-	written as a _range_. No other network of its address space gives a fixed address to a pod.
+	In the mode _passthru_ the default is 1.
 
-_ranges_, _ipam_, _routes_, _discovery_, _conflictDetection_, _nodeLocal_, _addressesPerNode_, _addressSpace_, _reconcilerDisabled_
-	As in an address pool. A network can have both _ranges_ and _subnet_; then _ranges_ are used first.
+	For _sriov_: if several networks have the identical _parent_, the first network gets the first VFs, and
+	the second network the next VFs; the default is 8 each. If only one network has that _parent_, it gets
+	all VFs by default. On an adapter without VFs, netclaim creates the VFs that the networks need, by
+	default 8 for each network, and brings the PF up.
 
-_routerAdvertisements_
-	With _false_ the network's pods take no IPv6 address or route from router advertisements. The field stands
-	for the sysctl _accept_ra: "0"_.
+_shared_ (boolean)
+	With _true_, a node publishes one device in place of one for each pod, which costs the control plane far
+	less. It needs Kubernetes 1.36. Not for _sriov_, _nic_ and the mode _passthru_. The default is the value
+	of _sharedNetworks_.
 
-_advertisedRoutes_
-	With _true_ the network's pods take the routes to other IPv6 subnets, up to /64, from router advertisements (RFC 4191).
-	Matter needs them to reach a Thread network. The field stands for the sysctl _accept\_ra\_rt\_info\_max\_plen: "64"_.
+	The device is _NAME-shared_, in place of _NAME-0_, _NAME-1_ and so on. Up to _count_ claims can use that
+	device. Each resource limit or request can then get only one interface; a pod that asks for more in one
+	limit or request stays Pending.
 
-_dhcp_
-	With _true_, addresses come from a DHCP server, which receives the pod's name as the host name.
+	Changing the field does not disturb pods that run or are scheduled, and these pods count against
+	_count_. If the API server lacks the feature _DRAConsumableCapacity_, the node publishes the numbered
+	devices, and *statctl status* reports that.
 
-_dhcpHostName_, _dhcpClientID_
-	With _dhcp_: as _dhcp.hostName_ and _dhcp.clientID_ of an address pool. The defaults are _pod_ and _duid_.
+_subnet_ (text)
+	The subnet from which pods get addresses, such as _192.168.1.0/24_. There is no default.
 
-_addressPool_
-	Addresses come from the address pool or the other network with this name. The operator uses the field too: it
-	moves a network's ranges to _addressPools_ to divide them, and writes _addressPool_ in their place.
+_range_ (text)
+	The addresses for pods, written as _192.168.1.200-192.168.1.239_, as _192.168.1.200-239_, as a CIDR or
+	as one address. By default pods can get any address of the subnet except the gateway, the first host
+	address and, in IPv4, the last host address.
 
-_parameters_, _limits_, _memlockLimit_, _resourceName_, _ingress_, _egress_, _antiSpoofing_, _macSpoofCheck_
-	As in a pool. By default _parameters_ has _podIfName: net%d_ and the network's addresses and VLAN.
-	It also has _interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
-	_passthru_, and for _ipvlan_ with _dhcp_. For _infiniband_ it has _rdma: true_ by default. Writing _driver: vfio-pci_ into _parameters_ also allows that driver.
+	Routers usually have those two addresses. In a /30 or /31 they are not left out.
+
+_exclude_ (list of up to 256)
+	Addresses that this network's pods do not get, each written like a _range_.
+
+	The entries may split the network's ranges into at most 64 pieces. They do not apply to the range of a
+	StatefulSet.
+
+_address_ (text)
+	Instead of _range_: one fixed address, such as _192.168.1.53/24_, which other networks leave out. There
+	is no default.
+
+	If _subnet_ is given, the prefix length can be omitted. If a network has only one address of a family,
+	that address is a _fixed address_, even if it is written as a _range_. No other network of its address
+	space gives a fixed address to a pod.
+
+_gateway_ (text)
+	The address of the router, for answers to other subnets and for routes that name no gateway. No pod gets
+	it. There is no default.
+
+	*Routing* says which router is used without it.
+
+_ranges_ (list of up to 63)
+	Further ranges, such as one of IPv6 or one for a StatefulSet. They are used before _subnet_. See
+	*Ranges*.
+
+_dhcp_ (boolean)
+	With _true_, addresses come from a DHCP server, which receives the pod's name as the host name. The
+	default is _false_.
+
+_dhcpHostName_ (_pod_, _podAndNamespace_ or _none_)
+	With _dhcp_: the host name that the server gets. It is the pod's name with _pod_, the default, and
+	_POD-NAMESPACE_ with _podAndNamespace_.
+
+_dhcpClientID_ (_duid_ or _mac_)
+	With _dhcp_: the client identifier, by default _duid_. Use _mac_ for a server that otherwise ignores
+	reservations by MAC address, such as that of Windows.
+
+_routerAdvertisements_ (boolean)
+	With _false_, the network's pods take no IPv6 address or route from router advertisements. The default
+	is _true_.
+
+	_false_ stands for the sysctl _accept\_ra: "0"_.
+
+_advertisedRoutes_ (boolean)
+	With _true_, the network's pods take the routes to other IPv6 subnets, up to /64, from router
+	advertisements (RFC 4191). Matter needs them to reach a Thread network. The default is _false_.
+
+	_true_ stands for the sysctl _accept\_ra\_rt\_info\_max\_plen: "64"_.
+
+_addressPool_ (text)
+	The address pool, or the other network, from which the addresses come. There is no default.
+
+	The operator uses the field too: it moves a network's ranges to _addressPools_ to divide them, and
+	writes _addressPool_ in their place.
+
+_ipam_ (object)
+	Instead of ranges: the object _ipam_ of a CNI network configuration, with the _type_ of an IPAM plugin
+	and the plugin's settings. The node must run *netclaim-ipam-cni*(8).
+
+_routes_ (list of up to 64)
+	The routes of pods whose claims have no _routes_ of their own. See *Routing*.
+
+_discovery_ (boolean)
+	With _true_, an interface with an IPv4 address also gets routes to 224.0.0.0/4 and 255.255.255.255, for
+	mDNS, SSDP and Wake-on-LAN. The default is _false_.
+
+_conflictDetection_ (boolean)
+	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
+	from DHCP, and for addresses in a subnet of the node.
+
+_nodeLocal_ (boolean)
+	With _true_, each node has a network of its own: the operator does not divide the ranges, and an overlap
+	is not reported. The default is _false_.
+
+_addressesPerNode_ (integer, 1 to 65536)
+	How many addresses of each family the operator gives each node from the ranges. By default a node's part
+	grows with its use.
+
+_reconcilerDisabled_ (boolean)
+	Confirms that the reconciler of whereabouts does not run in the cluster. With _false_, the default, that
+	plugin gives no address, because the reconciler would free the addresses of running pods.
+
+_addressSpace_ (text, up to 253 bytes)
+	A name for a separate network, which may give out the same addresses as networks with another name or
+	with none. By default all are in one space.
+
+_mode_ (text)
+	For _macvlan_: _bridge_, the default, _private_, _vepa_, _source_ or _passthru_. For _ipvlan_: _l2_, the
+	default, _l3_ or _l3s_. Not for the other types.
+
+	See *CONFIGURATION* in *netclaim-dmgr-macvlan*(8).
+
+_hostAccess_ (boolean)
+	With _true_, the node can reach the network's macvlan pods at their addresses. The default is _false_.
+
+	Not for _bridge_, _sriov_ and _nic_. See *HOST ACCESS* in *netclaim-dmgr-macvlan*(8).
+
+_resourceName_ (text)
+	A resource name, like _intel.com/sriov_, after which the PCIDEVICE variables of containers are named.
+	There is no default. It is required with _attach: multus_: a NetworkAttachmentDefinition names it in its
+	annotation _k8s.v1.cni.cncf.io/resourceName_.
+
+_memlockLimit_ (text)
+	RLIMIT\_MEMLOCK of the containers that have one of the devices: _unlimited_, or a quantity of at least
+	_8Mi_. By default the limit is not changed.
+
+_parameters_ (object)
+	Defaults for the parameters of the devices. The parameters of a class or claim override them. See
+	*Parameters*.
+
+	By default _parameters_ has _podIfName: net%d_ and the network's addresses and VLAN. It also has
+	_interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
+	_passthru_, and for _ipvlan_ with _dhcp_. For _infiniband_ it has _rdma: true_ by default. Writing
+	_driver: vfio-pci_ into _parameters_ also allows that driver.
+
+_limits_ (list of up to 1024)
+	What claims may do with the devices; by default everything. The entry that names a claim's namespace
+	applies, or else the entry without _namespaces_. If both are missing, the claim is refused. See
+	*Limits*.
+
+_ingress_ (list of up to 256)
+	The only connections that pods accept through these devices, as in a NetworkPolicy. An empty list allows
+	none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
+
+_egress_ (list of up to 256)
+	The only connections that pods may open through these devices, as in a NetworkPolicy. An empty list
+	allows none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
+
+_antiSpoofing_ (boolean)
+	With _true_, a device sends only from its own MAC and IP addresses, and sends no router advertisements
+	or DHCP offers. The default is _false_.
+
+_macSpoofCheck_ (boolean)
+	With _true_, a device sends only from its own MAC address, but with any IP address. The default is
+	_false_.
+
+; end list
 
 ## Device managers
 
-_dummy_
-	Dummy interfaces, *netclaim-dmgr-dummy*(8). _enabled_; _count_, the number to offer, 0 to
-	4096, by default 0.
+These are in _spec.deviceManagerConfigs_.
 
-_sriov_
-	SR-IOV VFs and whole NICs, *netclaim-dmgr-sriov*(8). The section has _enabled_ and the following fields.
+; begin list: fields spec.deviceManagerConfigs
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-	_ifaces_ is a list of PFs. In each entry, _ifName_ is the PF's interface, given by a name, its MAC address or a
-	pattern. _vfCount_ is the number of VFs to create if the PF has none, by default 0. With _anyCount_, a PF that
-	already has another number of VFs is accepted. With _bringUp_, the interface is brought up whenever it is down.
+_dummy_ (object)
+	Dummy interfaces, which are created on demand and need no hardware; see *netclaim-dmgr-dummy*(8).
 
-	With _onlyIfaces_, the VFs of all other adapters are left alone. With _resetFunctions_, a VF is reset after each
-	claim. These four switches are false by default. _nics_ lists the adapters without VFs that are offered whole.
-	_sysBusPCIDevPath_ is the path of sysfs, and must be the path that the manager was started with.
+_dummy.enabled_ (boolean)
+	Whether the manager is used. The default is _false_.
 
-_macvlan_
-	macvlan, ipvlan and VLAN interfaces and bridge ports on interfaces of the host,
-	*netclaim-dmgr-macvlan*(8). _enabled_; _ifaces_, a list of
-	_parentIfName_, _group_, _vlan_, _count_, _type_, _mode_, _sourceMACs_, _shared_, _bandwidth_ and _hostAccess_.
+_dummy.count_ (integer, 0 to 4096)
+	The number of interfaces to offer, named dummy0, dummy1 and so on. The default is 0.
 
-_rxQueue_
-	Receive queues, *netclaim-dmgr-rxqueue*(8). _enabled_; _ifaces_, a list of _ifName_, an
-	interface of the host, _count_, the number of queues to reserve, by default 1, and _headerSplit_
-	with _headerSplitThreshold_.
+_sriov_ (object)
+	The VFs of SR-IOV adapters, and whole NICs. See *CONFIGURATION* in *netclaim-dmgr-sriov*(8).
+
+_rxQueue_ (object)
+	Receive queues of network adapters, each of which is leased to one pod; see *netclaim-dmgr-rxqueue*(8).
+
+_rxQueue.enabled_ (boolean)
+	Whether the manager is used. The default is _false_.
+
+_rxQueue.ifaces_ (list of up to 1024)
+	The adapters whose queues are offered, with one device for each adapter.
+
+_rxQueue.ifaces[].ifName_ (text, required)
+	The name of the adapter's interface on the host.
+
+_rxQueue.ifaces[].count_ (integer, 1 to 4095)
+	The number of receive queues to reserve for pods, the highest first. At least one more queue must be
+	active. The default is 1.
+
+_rxQueue.ifaces[].headerSplit_ (boolean)
+	Turns on the ethtool setting _tcp-data-split_, for zero-copy receive with io\_uring. The default is
+	_false_.
+
+_rxQueue.ifaces[].headerSplitThreshold_ (integer, 0 to 65535)
+	Packets with fewer bytes are not split (_hds-thresh_). The default is 0, which io\_uring needs.
+
+_macvlan_ (object)
+	The macvlan, ipvlan and VLAN interfaces on interfaces of the host, and the ports of its bridges. See
+	*CONFIGURATION* in *netclaim-dmgr-macvlan*(8).
+
+; end list
 
 ## Pools
 
-A pool has a _name_ of at most 64 characters, without a slash, and a _filter_. A device
-belongs to the first pool whose filter matches it. Pools with _preferred: true_ are tried first, then
+A device belongs to the first pool whose filter matches it. Pools with _preferred: true_ are tried first, then
 the other pools, each group in alphabetical order. statd logs a device that matches several pools of the same
 group. A device in no pool is not offered. While a claim has a device, the device stays in the pool from which it
 was prepared, even if the filters change.
@@ -270,46 +448,40 @@ A pool without a filter matches no device, and a pool with an empty filter (_{}_
 all devices. If a pool gets no device, *statctl pools*, the log and the status of the configuration say
 which list refuses which value.
 
-[[ *Field*
-:[ *Values*
-:[ *Dummy interfaces*
-:[ *SR-IOV VFs*
-|  _deviceManagers_
-:  types of managers: dummy, sr-iov, rxQueue, macvlan
-:  compared
-:  compared
-|  _ifNames_
-:  interface names on the host; for VFs also alternative names; MAC addresses of whole NICs
-:  compared
-:  compared
-|  _pfNames_
-:  names, alternative names or MAC addresses of PFs; pf0#0-3,7 for some of the VFs of pf0
-:  ignored
-:  compared
-|  _parentIfNames_
-:  names of parent interfaces
-:  never matches
-:  ignored
-|  _pciAddrs_
-:  PCI addresses, like 0000:03:00.1
-:  never matches
-:  compared
-|  _vendorIDs_
-:  PCI vendor IDs, like 0x15b3
-:  never matches
-:  compared
-|  _deviceIDs_
-:  PCI device IDs, like 0x1018
-:  never matches
-:  compared
-|  _drivers_
-:  kernel drivers, like mlx5_core
-:  never matches
-:  compared
-|  _groups_
-:  the _group_ of entries of the manager macvlan
-:  never matches
-:  never matches
+; begin list: fields spec.pools[].filter filter.
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_filter.deviceManagers_ (list of up to 4096)
+	Types of managers: _dummy_, _sr-iov_, _rxQueue_ or _macvlan_.
+
+_filter.ifNames_ (list of up to 4096)
+	Names of interfaces on the host, or patterns. VFs also match by their alternative names, and whole NICs
+	by their MAC addresses.
+
+_filter.pfNames_ (list of up to 4096)
+	Names, alternative names, MAC addresses or patterns of PFs. _pf0#0-3,7_ selects some of the VFs of pf0.
+	The list is ignored for dummy interfaces.
+
+_filter.parentIfNames_ (list of up to 4096)
+	Names of the parents of macvlan, ipvlan and VLAN interfaces. The list is ignored for VFs and whole NICs.
+	Other devices never match.
+
+_filter.pciAddrs_ (list of up to 4096)
+	PCI addresses, like _0000:03:00.1_, or patterns. Dummy interfaces never match.
+
+_filter.vendorIDs_ (list of up to 4096)
+	PCI vendor IDs, like _0x15b3_. Dummy interfaces never match.
+
+_filter.deviceIDs_ (list of up to 4096)
+	PCI device IDs, like _0x1018_. Dummy interfaces never match.
+
+_filter.drivers_ (list of up to 4096)
+	Kernel drivers, like _mlx5\_core_ or _vfio-pci_. Dummy interfaces never match.
+
+_filter.groups_ (list of up to 4096)
+	Values of _group_ in the entries of the manager macvlan. Other devices never match.
+
+; end list
 
 An entry of _ifNames_, _pfNames_ or _pciAddrs_ can be a pattern as in *glob*(7), like _ens2f\*_,
 _ens2f\*#0-3_ or _0000:3b:\*_. A pattern of addresses must contain a colon.
@@ -317,81 +489,134 @@ _ens2f\*#0-3_ or _0000:3b:\*_. A pattern of addresses must contain a colon.
 Whole NICs are compared in the same way as VFs. The devices of the manager _macvlan_ are compared with
 _deviceManagers_, _ifNames_, _parentIfNames_ and _groups_, and match no other list.
 
-A pool can also have these fields:
+A pool has these fields:
 
-_attach_
-	Who moves the pool's devices into the pod: _netclaim_, the default, or _multus_, a CNI plugin that Multus calls.
-	With _multus_, netclaim sets up the port and the driver, publishes the attributes
-	by which Multus finds the device, and restores the device after the pod has ended. A claim for such a device can
-	have the parameters _vlan_, _vf_, _ethtool_, _driver_, _addVhostMount_, _rdma_ and _rdmaUmad_. All
-	other settings belong in the NetworkAttachmentDefinition.
+; begin list: fields spec.pools[]
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_resourceName_
-	A resource name, like _intel.com/sriov_. The environment variables of containers are named after it, see
-	*Files and variables in containers*. Required with _attach: multus_: a
-	NetworkAttachmentDefinition names it in its annotation _k8s.v1.cni.cncf.io/resourceName_.
+_name_ (text, required)
+	The unique name of the pool: at most 64 characters, without a slash. DeviceClasses select its devices by
+	their attribute _pool_.
 
-_extendedResourceName_
-	The extendedResourceName of the pool's DeviceClass. Not with _attach: multus_. The pool's devices get the
-	attributes _k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and netclaim still attaches them.
-	Multus after 4.3 needs these attributes if a pod has both this resource in its limits and a
-	NetworkAttachmentDefinition with a _resourceName_; otherwise Multus refuses the pod.
+_filter_ (object)
+	The devices of the pool: a device matches if it is in every list that is not empty. A pool without a
+	filter matches no device, and an empty filter matches all devices.
 
-_multusContract_
-	Where Multus reads which device a pod has: _attributes_ of the ResourceSlice, the default,
-	or for Multus 4.2.2 to 4.3 _cdi_, the names of CDI devices. A claim cannot mix devices of a _cdi_
-	pool with devices of another pool.
+_attach_ (_netclaim_ or _multus_)
+	What moves the pool's devices into the pod: _netclaim_, the default, or _multus_, a CNI plugin that
+	Multus calls.
 
-_driver_
-	With _vfio-pci_, each VF or whole NIC is bound to that driver while a claim has it.
+	With _multus_, netclaim sets up the port and the driver, publishes the attributes by which Multus finds
+	the device, and restores the device after the pod has ended. A claim for such a device can have the
+	parameters _vlan_, _vf_, _ethtool_, _driver_, _addVhostMount_, _rdma_ and _rdmaUmad_. All other settings
+	belong in the NetworkAttachmentDefinition.
 
-_allowedDrivers_
-	If this list has _vfio-pci_, a claim may ask for that driver with its parameter _driver_.
+_multusContract_ (_attributes_ or _cdi_)
+	Where Multus reads which device a pod has: in the _attributes_ of the ResourceSlice, the default, or for
+	Multus 4.2.2 to 4.3 with _cdi_ in the names of CDI devices.
 
-_vfioInterface_
-	Which VFIO device files containers get: _group_, the default, or _cdev_, for iommufd.
+	A claim cannot mix devices of a _cdi_ pool with devices of another pool.
 
-_allowNoIOMMU_
-	Whether a VF or NIC without an IOMMU may be bound to vfio-pci and given to containers. Such a pod can write to
-	all memory of the node. Only with _vfioInterface: group_.
+_extendedResourceName_ (text, up to 64 bytes)
+	The extendedResourceName of the pool's DeviceClass. With it, the devices get the attributes that Multus
+	after 4.3 demands of a pod's extended resources. Not with _attach: multus_. There is no default.
 
-_addVhostMount_, _rdma_
-	The defaults of the parameters of these names. _rdma_ and _driver_ exclude each other.
+	The pool's devices get the attributes _k8s.cni.cncf.io/resourceName_ and _k8s.cni.cncf.io/deviceID_, and
+	netclaim still attaches them. Multus after 4.3 needs these attributes if a pod has both this resource in
+	its limits and a NetworkAttachmentDefinition with a _resourceName_; otherwise Multus refuses the pod.
+
+_offer_ (list of up to 4)
+	What the pool offers of SR-IOV adapters: a list of _virtualFunctions_, the default, _physicalFunctions_
+	and _infiniBandFunctions_. A pool whose list has only _nics_ takes no VF or PF. _physicalFunctions_
+	needs the feature gate DRAPartitionableDevices.
+
+	A claim for a PF gets the whole port. It cannot get the PF while another claim has one of its VFs: see
+	*PHYSICAL FUNCTIONS* in *netclaim-dmgr-sriov*(8). Every pool can take whole NICs.
+
+_driver_ (text)
+	With _vfio-pci_, each VF or whole NIC is bound to that driver while a claim has it. By default it keeps
+	its own driver.
+
+_allowedDrivers_ (list of up to 1)
+	If this list has _vfio-pci_, a claim may ask for that driver with its parameter _driver_. By default the
+	list is empty.
+
+_vfioInterface_ (_group_ or _cdev_)
+	Which VFIO device files containers get: those of the _group_, the default, or with _cdev_ those for
+	iommufd.
+
+_allowNoIOMMU_ (boolean)
+	Whether a VF or NIC without an IOMMU may be bound to vfio-pci and given to containers. Such a pod can
+	write to all memory of the node. Only with _vfioInterface: group_. The default is _false_.
+
+_addVhostMount_ (boolean)
+	Whether containers get /dev/vhost-net and /dev/net/tun, unless the parameter of this name is set. The
+	default is _false_.
+
+_rdma_ (boolean)
+	Whether pods get the RDMA device of their VF or NIC, unless the parameter of this name is set. Not with
+	_driver_. The default is _false_.
+
 	This _rdma_ applies to VFs and NICs only; for a macvlan or ipvlan set _rdma_ in _parameters_.
 
-_memlockLimit_
-	RLIMIT\_MEMLOCK of the containers that have a device of the pool: _unlimited_, or a quantity
-	of at least _8Mi_. If a container has several limits, including its own, the highest applies.
-	*netclaim-nrihookd*(8) sets the limit.
+_preferred_ (boolean)
+	With _true_, the pool takes its devices before the other pools. The default is _false_.
 
-_parameters_
-	Defaults for the *Parameters* of the pool's devices. The parameters of a class or claim override them. Their
-	names are case-sensitive here. If a class or claim chooses its own source of addresses, the pool's _addresses_,
-	_addressPool_ and _addressing_ are all ignored. Setting _addresses_, _addressPool_, or an _addressing_ other than
-	_Static_ counts as such a choice. _final: [interface.addressPool]_ in _limits_ forbids the choice.
+_resourceName_ (text)
+	A resource name, like _intel.com/sriov_, after which the PCIDEVICE variables of containers are named.
+	There is no default. It is required with _attach: multus_: a NetworkAttachmentDefinition names it in its
+	annotation _k8s.v1.cni.cncf.io/resourceName_.
 
-_limits_
-	What claims may do with the pool's devices, see *Limits*.
+	See *Files and variables in containers*.
 
-_ingress_, _egress_
-	The connections that the pool's devices allow, see *Packet filters*.
+_memlockLimit_ (text)
+	RLIMIT\_MEMLOCK of the containers that have one of the devices: _unlimited_, or a quantity of at least
+	_8Mi_. By default the limit is not changed.
 
-_antiSpoofing_
-	With _true_, a device sends only from its own MAC and IP addresses, see *Anti-spoofing*.
+	If a container has several limits, including its own, the highest applies. *netclaim-nrihookd*(8) sets
+	the limit.
 
-_macSpoofCheck_
-	With _true_, a device sends only from its own MAC address, but with any IP address. Unlike _antiSpoofing_,
-	which includes this check, it lets a virtual machine behind a bridge in the pod use that MAC address. It has
-	the same requirements and limits.
+_parameters_ (object)
+	Defaults for the parameters of the devices. The parameters of a class or claim override them. See
+	*Parameters*.
 
-_attributes_
-	Further attributes of the pool's devices, see *Attributes*.
+	Their names are case-sensitive here. If a class or claim chooses its own source of addresses, the pool's
+	_addresses_, _addressPool_ and _addressing_ are all ignored. Setting _addresses_, _addressPool_, or an
+	_addressing_ other than _Static_ counts as such a choice. _final: [interface.addressPool]_ in _limits_
+	forbids the choice.
 
-_offer_
-	What the pool offers of SR-IOV adapters: a list of _virtualFunctions_, the default,
-	_physicalFunctions_ and _infiniBandFunctions_. A claim for a PF gets the whole port. It cannot get the PF while
-	another claim has one of its VFs: see *PHYSICAL FUNCTIONS* in *netclaim-dmgr-sriov*(8). Every pool can take
-	whole NICs. A pool whose list has only _nics_ takes no VF or PF.
+_limits_ (list of up to 1024)
+	What claims may do with the devices; by default everything. The entry that names a claim's namespace
+	applies, or else the entry without _namespaces_. If both are missing, the claim is refused. See
+	*Limits*.
+
+_ingress_ (list of up to 256)
+	The only connections that pods accept through these devices, as in a NetworkPolicy. An empty list allows
+	none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
+
+_egress_ (list of up to 256)
+	The only connections that pods may open through these devices, as in a NetworkPolicy. An empty list
+	allows none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
+
+_antiSpoofing_ (boolean)
+	With _true_, a device sends only from its own MAC and IP addresses, and sends no router advertisements
+	or DHCP offers. The default is _false_.
+
+	See *Anti-spoofing*.
+
+_macSpoofCheck_ (boolean)
+	With _true_, a device sends only from its own MAC address, but with any IP address. The default is
+	_false_.
+
+	Unlike _antiSpoofing_, which includes this check, it lets a virtual machine behind a bridge in the pod
+	use that MAC address. It has the same requirements and limits.
+
+_attributes_ (object)
+	Further attributes of the pool's devices: up to 16 names, each with a text, a whole number or a boolean.
+
+	See *Attributes*.
+
+; end list
 
 Two pools cannot have the same name, nor the same interface name or PCI address in their
 filters.
@@ -405,23 +630,37 @@ refused. The commands of *netclaim-run*(1) have the namespace _netclaim-run_. _d
 An entry can have the following lists. An absent list allows everything, and an empty list allows nothing. The
 exception is _final_, which lists what is forbidden.
 
-_vlans_
-	The VLANs in which a device may be, like _100_ and _200-299_. The limit also applies to a VLAN that the
-	configuration gives to a macvlan or ipvlan. A device without a VLAN counts as VLAN 0, which must be
-	listed too. If a claim has no VLAN, its VF is taken out of any VLAN that the VF had before.
+; begin list: fields spec.pools[].limits[]
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_addressPools_
-	The address pools that _interface.addressPool_ may name. To allow DHCP, list an address pool that has _dhcp_.
+_namespaces_ (list of up to 1024)
+	The namespaces to which the entry applies. By default it applies to those that no other entry names.
 
-_subnets_
-	The subnets in which static addresses, and the addresses of proxy neighbors, may be.
+_vlans_ (list of up to 128)
+	The VLANs in which a device may be, like _100_ and _200-299_; by default all. A device without a VLAN
+	counts as VLAN 0, which must be listed too.
 
-_parameters_
-	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_.
+	The limit also applies to a VLAN that the configuration gives to a macvlan or ipvlan. If a claim has no
+	VLAN, its VF is taken out of any VLAN that the VF had before.
 
-_final_
-	The parameters that a claim must omit, so that the value of the class, the value of the pool or the default
-	applies.
+_addressPools_ (list of up to 128)
+	The address pools that _interface.addressPool_ may name: by default all, or none if the entry has
+	_subnets_.
+
+	To allow DHCP, list an address pool that has _dhcp_.
+
+_subnets_ (list of up to 128)
+	The subnets in which static addresses, and the addresses of proxy neighbors, may be: by default all, or
+	none if the entry has _addressPools_.
+
+_parameters_ (list of up to 128)
+	The parameters that a claim may set, like _podIfName_, _interface.mtu_ or _ethtool_; by default all.
+
+_final_ (list of up to 128)
+	The parameters that a claim must omit, so that the value of the class, the value of the pool or the
+	default applies. By default there are none.
+
+; end list
 
 _parameters_ and _final_ apply to the claim only. _vlans_, _addressPools_ and _subnets_ also apply to the values of
 a DeviceClass, because a tenant can name any class.
@@ -479,6 +718,17 @@ deviceAttributes:
     attributes: {rail: 0, example.com/switch: tor-7}
 ```
 
+; begin list: fields spec.deviceAttributes[] deviceAttributes[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_deviceAttributes[].filter_ (object, required)
+	The devices that get the attributes, selected as by the filter of a pool. See *Pools*.
+
+_deviceAttributes[].attributes_ (object, required)
+	Up to 16 names, each with a text, a whole number or a boolean.
+
+; end list
+
 A map has at most 16 attributes. A name has up to 32 letters, digits and underscores, and may have a
 domain; a value is a text of up to 64 bytes, a whole number or a boolean. These attributes do not replace
 an attribute that netclaim publishes. A device has room for 32 attributes and capacities. If there are more,
@@ -488,25 +738,114 @@ The metadata file of a claim has all attributes.
 ## Address pools
 
 A claim gets its addresses from the address pool that its parameter _interface.addressPool_ names, and
-keeps them as long as it has its device. An address pool has a unique _name_, and exactly one of _ranges_, _ipam_
-and _dhcp_.
+keeps them as long as it has its device. An address pool has exactly one of _ranges_, _ipam_ and _dhcp_.
 
-An address pool can also have _routes_, in the form of the parameter of that name. They apply to claims without
-_routes_ of their own. A route without a _gateway_ uses the gateway of the range or of the plugin. In these cases
+; begin list: fields spec.addressPools[]
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_name_ (text, required)
+	The unique name of the address pool: at most 64 characters, without a slash.
+
+_ranges_ (list of up to 576)
+	The parts of subnets from which pods get addresses. A pod gets one address of each family, from the
+	first range with a free address. See *Ranges*.
+
+_dhcp_ (object)
+	Instead of _ranges_: addresses come from a DHCP server in the device's network. The object may be empty.
+	The node must run *netclaim-ipam-dhcp*(8).
+
+	That daemon also renews the lease. A pod gets the server's routes if neither its claim nor the address
+	pool has routes, and the server's MTU if its claim sets none and the device allows that MTU.
+
+_dhcp.sendHostName_ (boolean)
+	With _true_, the server gets the pod's name, and the lease of a StatefulSet's pod with a fixed MAC
+	address is kept for its successor. The default is _false_.
+
+	*netclaim-ipam-dhcp*(8) has the conditions.
+
+_dhcp.hostName_ (_pod_, _podAndNamespace_ or _none_)
+	Instead of _sendHostName_: the host name that the server gets. It is the pod's name with _pod_, and
+	_POD-NAMESPACE_ with _podAndNamespace_. Leases are kept as with _sendHostName_. By default no name is
+	sent.
+
+_dhcp.clientID_ (_duid_ or _mac_)
+	The client identifier: _duid_ as in RFC 4361, the default, or _mac_ for the MAC address alone.
+
+_ipam_ (object)
+	Instead of ranges: the object _ipam_ of a CNI network configuration, with the _type_ of an IPAM plugin
+	and the plugin's settings. The node must run *netclaim-ipam-cni*(8).
+
+	A pod gets all addresses that the plugin returns. It gets the plugin's routes if neither its claim nor
+	the pool has routes. With _ipam_, the name of the pool consists of letters, digits, '.', '\_' and '-'.
+
+_routes_ (list of up to 64)
+	The routes of pods whose claims have no _routes_ of their own. See *Routing*.
+
+_discovery_ (boolean)
+	With _true_, an interface with an IPv4 address also gets routes to 224.0.0.0/4 and 255.255.255.255, for
+	mDNS, SSDP and Wake-on-LAN. The default is _false_.
+
+	Programs that choose no interface then use this one for these protocols. The two routes are added to
+	those of the address pool, the plugin or the DHCP server, also with _routes: []_ in the address pool.
+	The parameter _routes_ replaces them.
+
+_conflictDetection_ (boolean)
+	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
+	from DHCP, and for addresses in a subnet of the node.
+
+	See *Address conflicts*.
+
+_nodeLocal_ (boolean)
+	With _true_, each node has a network of its own: the operator does not divide the ranges, and an overlap
+	is not reported. The default is _false_.
+
+_addressesPerNode_ (integer, 1 to 65536)
+	How many addresses of each family the operator gives each node from the ranges. By default a node's part
+	grows with its use.
+
+_reconcilerDisabled_ (boolean)
+	Confirms that the reconciler of whereabouts does not run in the cluster. With _false_, the default, that
+	plugin gives no address, because the reconciler would free the addresses of running pods.
+
+	The reconciler frees every address that is missing from the pod's annotation
+	_k8s.v1.cni.cncf.io/network-status_, so other pods get the addresses of running pods. The nodes do not
+	write that annotation, because each node would need the permission to change every pod.
+
+_addressSpace_ (text, up to 253 bytes)
+	A name for a separate network, which may give out the same addresses as networks with another name or
+	with none. By default all are in one space.
+
+	The value is a name of up to 253 letters, digits, '.', '\_' and '-'. With _dhcp_ or _ipam_, the field
+	only lets two devices of a node have the same address. Two networks with a common subnet in different
+	spaces must differ in _parent_ or _vlan_, and only one of them can have _hostAccess_. If an address of a
+	named space is probed, see *Address conflicts*, the pod's device sends the probe, because the node's
+	link may lead to another network.
+
+_withoutPart_ (list of up to 576)
+	Set by the operator in a NodeConfig: the subnets in which the operator has no address left for the node.
+
+_subnets_ (list of up to 1152)
+	Set by the operator in a NodeConfig: the subnets and gateways of the whole address pool. The node gives
+	out no address from them. See *Ranges*.
+
+	The field is left out if the node's _ranges_ have them all.
+
+; end list
+
+A route of an address pool without a _gateway_ uses the gateway of the range or of the plugin. In these cases
 such a route uses no gateway, and its destination is on the link:
 
 - The address pool has _dhcp_. Use _viaRouter_ for the router of the lease.
 - The route has _scope: 253_ or _onLink_.
 - The destination is a multicast group, lies in the interface's subnet, or is the gateway of another route.
 
-With _discovery: true_, an interface with an IPv4 address also gets routes to 224.0.0.0/4 and 255.255.255.255. Programs
-that choose no interface then use it for mDNS, SSDP and Wake-on-LAN. The two routes are added to those of the address pool,
-the plugin or the DHCP server, also with _routes: []_ in the address pool. The parameter _routes_ replaces them.
+Each node gives out addresses by itself, so the ranges of two NodeConfigs must not overlap, except those of
+StatefulSets. If they do, the
+node that was configured last gets the condition _AddressesUnique_ with the value _False_, which names the other
+node, and *statctl status* has a note. *statctl check* finds overlaps among the files that it is given.
+*netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes.
 
-_ranges_ is a list of up to 576 ranges, and of up to 63 in a network. A range has a _subnet_. _rangeStart_ and _rangeEnd_ are the first and last
-address for pods, by default the whole subnet. No pod gets the range's _gateway_, which may be link-local in IPv6.
-A pod gets one address of each family that the ranges have, from the first range with a free address. A static
-address of a claim is not given to another pod of the same node.
+A static address of a claim is not given to another pod of the same node.
 
 A pod that is created again under its name, or uses the same claim, gets its last address on that node if the
 address is free. This is not guaranteed: statd remembers only the last 2048 freed addresses, forgets them when it
@@ -522,80 +861,47 @@ been used, and then the address that has been free the longest.
           gateway: 10.20.0.1
       routes:
         - destination: 10.0.0.0/8
-```
-
-A range with _statefulSet: NAMESPACE/NAME_ is reserved for that StatefulSet. On any node, pod
-_NAME-N_ gets the first address plus _N_, not counting the range's gateway. A pod whose address would lie beyond
-_rangeEnd_ is refused. If the address is in use, the pod waits. No other pod gets one of these addresses from any
-range. An address pool has at most one such range for each StatefulSet and family, and no two such ranges may overlap.
-The operator does not divide the range, and all nodes may have it.
-
-An address has the _gateway_ of its range. If that range has none, or if the address comes from a pod's annotation and
-lies in no range, it has the gateway of another range of its subnet.
-
-Address pools with different values of _addressSpace_ are separate networks, and may give out the same addresses. The
-value is a name of up to 253 letters, digits, '.', '\_' and '-'. All address pools without the field are in one space. With
-_dhcp_ or _ipam_, the field only lets two devices of a node have the same address. Two networks with a common subnet in
-different spaces must differ in _parent_ or _vlan_, and only one of them can have _hostAccess_. If an address of a named
-space is probed, see *Address conflicts*, the pod's device sends the probe, because the node's link may lead to another network.
-
-Each node gives out addresses by itself, so the other ranges of two NodeConfigs must not overlap. If they do, the
-node that was configured last gets the condition _AddressesUnique_ with the value _False_, which names the other
-node, and *statctl status* has a note. *statctl check* finds overlaps among the files that it is given.
-*netclaim-operatord*(8) divides the ranges of a ClusterConfig among its nodes. An address pool with
-ranges can also have
-
-_addressesPerNode_
-	How many addresses of each family the operator gives each node, 1 to 65536. By default a
-	node's part of the range grows with its use.
-
-_nodeLocal_
-	If _true_, each node has a network of its own: the ranges are not divided, and an
-	overlap is not reported.
-
-_withoutPart_
-	Set by the operator in a NodeConfig: the subnets in which the operator has no address left for
-	the node.
-
-_subnets_
-	Set by the operator in a NodeConfig: the subnets and gateways of the whole address pool, in the form of
-	_ranges_. The node gives out no address from them. The field is left out if the node's _ranges_ have them all.
-
-Instead of _ranges_ a pool can have _ipam_, which is the object of that name in a network
-configuration of CNI: the _type_ of an IPAM plugin and the plugin's settings. The node must run
-*netclaim-ipam-cni*(8), which calls the plugin. A pod gets all addresses that the plugin returns. It
-gets the plugin's routes if neither its claim nor the pool has routes.
-
-```
-  addressPools:
     - name: lab
       ipam:
         type: host-local
         subnet: 10.30.0.0/24
-```
-
-With _ipam_, the name of the pool consists of letters, digits, '.', '\_' and '-'.
-
-An address pool with the plugin whereabouts gives no address unless it has _reconcilerDisabled: true_. Set
-that only if the reconciler of whereabouts does not run in the cluster. The reconciler frees every address that is
-missing from the pod's annotation _k8s.v1.cni.cncf.io/network-status_, so other pods get the addresses of running
-pods. The nodes do not write that annotation, because each node would need the permission to change every pod.
-
-Instead of _ranges_ an address pool can also have _dhcp_, an object that may be empty. A pod then gets its address
-from a DHCP server in the network of its device. It gets the server's routes if neither its claim nor the address
-pool has routes, and the server's MTU if its claim sets none and the device allows that MTU. The node must run *netclaim-ipam-dhcp*(8), which also
-renews the lease.
-
-With _dhcp.sendHostName: true_ the server gets the pod's name, and the lease of a StatefulSet's pod is not
-released; *netclaim-ipam-dhcp*(8) has the conditions. Instead of that field, _dhcp.hostName_ chooses the name: _pod_,
-_podAndNamespace_ for "POD-NAMESPACE", or _none_. _dhcp.clientID_ is _duid_, the default, or _mac_ for the MAC
-address alone.
-
-```
-  addressPools:
     - name: lan
       dhcp: {}
 ```
+
+## Ranges
+
+The list _ranges_ of a network or address pool has these fields.
+
+; begin list: fields spec.addressPools[].ranges[] ranges[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_ranges[].subnet_ (text, up to 43 bytes, required)
+	The subnet, such as _10.20.0.0/24_.
+
+_ranges[].rangeStart_ (text, up to 43 bytes)
+	The first address for pods. By default the range begins with the subnet.
+
+_ranges[].rangeEnd_ (text, up to 43 bytes)
+	The last address for pods. By default the range ends with the subnet.
+
+_ranges[].gateway_ (text, up to 43 bytes)
+	The address of the router, which no pod gets. In IPv6 it may be link-local. The default is the gateway
+	of another range of the subnet.
+
+	An address that comes from a pod's annotation and lies in no range also has the gateway of a range of
+	its subnet.
+
+_ranges[].statefulSet_ (text)
+	Reserves the range for the StatefulSet _NAMESPACE/NAME_. On any node, pod _NAME-N_ gets the first
+	address plus N. By default the range is for all pods.
+
+	The range's gateway is not counted. A pod whose address would lie beyond _rangeEnd_ is refused. If the
+	address is in use, the pod waits. No other pod gets one of these addresses from any range. An address
+	pool has at most one such range for each StatefulSet and family, and no two such ranges may overlap. The
+	operator does not divide the range, and all nodes may have it.
+
+; end list
 
 ## Address conflicts
 
@@ -659,9 +965,8 @@ A static IPv6 address must also pass the kernel's duplicate address detection; s
 ## Taints of devices
 
 A device with a fault, see *netclaim*(7), gets a taint in its ResourceSlice. The taint's key consists of the
-driver's name and the fault's name, like _networkdriver.cilium.io/no-carrier_. The fields _noCarrier_, _noDriver_,
-_pciError_ and _notClean_ set the effect of each fault: _None_ for no taint,
-_NoSchedule_, the default, or _NoExecute_. With _NoSchedule_ the scheduler gives the device to
+driver's name and the fault's name, like _networkdriver.cilium.io/no-carrier_. The fields of
+_spec.deviceTaints_ set the effect of each fault, where _None_ means no taint. With _NoSchedule_ the scheduler gives the device to
 no further claim; with _NoExecute_ Kubernetes also evicts the pods that use it. A request of a
 claim can tolerate the taint (_tolerations_). To keep its pod from being evicted, the toleration
 must have _effect: NoExecute_: without an effect the pod is placed, and evicted at once.
@@ -670,6 +975,23 @@ must have _effect: NoExecute_: without an effect the pod is placed, and evicted 
   deviceTaints:
     noCarrier: NoExecute
 ```
+
+; begin list: fields spec.deviceTaints
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_noCarrier_ (_None_, _NoSchedule_ or _NoExecute_)
+	The effect for a device whose port has no carrier. The default is _NoSchedule_.
+
+_noDriver_ (_None_, _NoSchedule_ or _NoExecute_)
+	The effect for a device that has lost its driver. The default is _NoSchedule_.
+
+_pciError_ (_None_, _NoSchedule_ or _NoExecute_)
+	The effect for a device that has had a PCI error. The default is _NoSchedule_.
+
+_notClean_ (_None_, _NoSchedule_ or _NoExecute_)
+	The effect for a device that could not be restored after its last use. The default is _NoSchedule_.
+
+; end list
 
 Taints need the feature gate _DRADeviceTaints_, which Kubernetes enables by default from 1.36 on.
 
@@ -839,263 +1161,370 @@ that do not exist here are refused, with what to use instead. A VfConfig of dra-
 can be used, too, with its _apiVersion_, _kind_, _driver_ and _addVhostMount_: its _ifName_ is
 _podIfName_.
 
-_apiVersion_, _kind_
-	The form of the object: _netclaim/v1_ and _LinkConfig_. If both are missing, it is the
-	same.
+; begin list: fields parameters
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_podIfName_
-	The name of the interface in the pod: 1 to 15 letters, digits, dots, dashes and
-	underscores; not _lo_, _all_ or _default_, and not beginning with _cilium\__. The
-	default is the device's own name. The name may contain one _%d_. That stands for the lowest number, from 1,
-	that gives a name which no other device of the pod's claims has. So _net%d_ gives _net1_ and _net2_. Devices are
-	numbered in the order of the pod's claims and of their requests; a bond gets one number. If the pod
-	already has an interface of that name, for example from Multus, the device gets the next free number.
+_apiVersion_ (_netclaim/v1_)
+	The version of this form, only together with _kind_. It is also the default.
 
-_pool_
-	The device is refused unless it is in this pool when the claim is prepared. The DeviceClass of a
-	network has it, because a changed configuration can move a device that the scheduler has chosen.
+_kind_ (_LinkConfig_)
+	The name of this form, only together with _apiVersion_. It is also the default.
 
-_multusDefinitions_
-	NetworkAttachmentDefinitions, each as _NAMESPACE/NAME_ or _NAME_. The device stands for an entry of the
-	pod's annotation _k8s.v1.cni.cncf.io/networks_ that names one of them, and gets its _interface_, _ips_,
-	_mac_ and _default-route_ as parameters of the claim. The claim is refused unless it has exactly one such
-	device for each entry. The chart's value _multusAnnotation_ sets this in a DeviceClass.
+_podIfName_ (text)
+	The name of the interface in the pod. One _%d_ in it stands for the lowest free number from 1. The
+	default is the device's own name.
 
-_ipv4Addr_, _ipv6Addr_
-	One more entry of _interface.addresses_ each, like _10.0.0.2/24_.
+	The name has 1 to 15 letters, digits, dots, dashes and underscores. It cannot be _lo_, _all_ or
+	_default_, or begin with _cilium\__. A number is free if it gives a name which no other device of the
+	pod's claims has. So _net%d_ gives _net1_ and _net2_. Devices are numbered in the order of the pod's
+	claims and of their requests; a bond gets one number. If the pod already has an interface of that name,
+	for example from Multus, the device gets the next free number.
 
-_vlan_
-	The 802.1Q VLAN of an SR-IOV VF, 0 to 4094; 0 means none. Without this parameter
-	the VF's VLAN is not changed. A device of the manager macvlan becomes a VLAN interface with this
-	ID. If the configuration already gives that device a VLAN, the parameter must name the same VLAN. Refused for
-	any other device.
+_bond_ (object)
+	Makes the device a member of a bond in the pod, together with the claim's other devices that have _bond_
+	and the same _podIfName_. See *Bonds*.
 
-_interfaceSysctlIPv4_, _interfaceSysctlIPv6_
-	Maps from a sysctl below _net.ipv4.conf.INTERFACE_, or _net.ipv6.conf.INTERFACE_, to
-	a string or a whole number. They are written in the pod before the interface is brought up. Use only
-	the part after the interface name: _arp\_filter_, not
-	_net.ipv4.conf.net1.arp\_filter_.
+_interface_ (object)
+	The settings of the interface in the pod, as *ip-link*(8) and *ip-address*(8) set them. See *Interface*.
 
-	For an interface with addresses, netclaim sets the following sysctls unless they are given here. It always sets
-	_arp\_notify_. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must have no
-	default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_ and
-	_accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
+_routes_ (list of up to 64)
+	The routes through the interface. An empty list means none. By default the interface has the routes that
+	come with its addresses. See *Routing*.
+
+_rules_ (list of up to 32)
+	The rules of the pod's policy routing. See *Routing*.
+
+_neighbors_ (list of up to 64)
+	Permanent entries of the pod's neighbor table. See *Routing*.
+
+_ingress_ (list of up to 256)
+	The only connections that the pod accepts through the interface, as in a NetworkPolicy. An empty list
+	allows none. By default all are allowed. See *Packet filters*.
+
+_egress_ (list of up to 256)
+	The only connections that the pod may open through the interface, as in a NetworkPolicy. An empty list
+	allows none. By default all are allowed. See *Packet filters*.
+
+_interfaceSysctlIPv4_ (map of up to 128)
+	Sysctls below _net.ipv4.conf.INTERFACE_, such as _arp\_filter_, each with a text or a whole number.
+
+	They are written in the pod before the interface is brought up. Use only the part after the interface
+	name: _arp\_filter_, not _net.ipv4.conf.net1.arp\_filter_.
+
+	For an interface with addresses, netclaim sets the following sysctls unless they are given here. It
+	always sets _arp\_notify_. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must
+	have no default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_
+	and _accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
 	With _sourceRouting_ it sets _arp\_ignore_ and _arp\_announce_.
 
-_neighborSysctlIPv4_, _neighborSysctlIPv6_
-	The same for _net.ipv4.neigh.INTERFACE_ and _net.ipv6.neigh.INTERFACE_, such as
-	_base\_reachable\_time\_ms_.
+_interfaceSysctlIPv6_ (map of up to 128)
+	Sysctls below _net.ipv6.conf.INTERFACE_, such as _accept\_ra_, each with a text or a whole number.
 
-_requireQueueLease_
-	If _true_, the pod starts only if the kernel leases the receive queue to it,
-	*netclaim-dmgr-rxqueue*(8). Refused for any other device.
+	The rules of _interfaceSysctlIPv4_ apply.
 
-_interface_
-	The interface in the pod, as *ip-link*(8) and *ip-address*(8) set it; see *Interface*.
+_neighborSysctlIPv4_ (map of up to 128)
+	Sysctls below _net.ipv4.neigh.INTERFACE_, such as _base\_reachable\_time\_ms_.
 
-_routes_
-	Up to 64 routes by the interface; see *Routing*. Without the field the interface has the
-	routes that come with its addresses; _[]_ means none.
+	They are given and written like _interfaceSysctlIPv4_.
 
-_rules_
-	Up to 32 rules of the pod's policy routing; see *Routing*.
+_neighborSysctlIPv6_ (map of up to 128)
+	Sysctls below _net.ipv6.neigh.INTERFACE_, such as _base\_reachable\_time\_ms_.
 
-_neighbors_
-	Up to 64 permanent entries of the neighbor table; see *Routing*.
+	They are given and written like _interfaceSysctlIPv6_.
 
-_ethtool_
-	Settings of the adapter; see *Adapter*.
+_vlan_ (integer, 0 to 4094)
+	The 802.1Q VLAN of an SR-IOV VF; 0 means none. By default the VF's VLAN is not changed.
 
-_vf_
-	The port of an SR-IOV VF; see *Virtual functions*.
+	A device of the manager macvlan becomes a VLAN interface with this ID. If the configuration already
+	gives that device a VLAN, the parameter must name the same VLAN. Refused for any other device.
 
-_rxQueue_
-	What a receive queue gets, *netclaim-dmgr-rxqueue*(8). Refused for any other device.
-	_podEndpoint_ steers the packets for one port of the pod's addresses to the queue: _port_ is a number
-	or the name of a container's port, and _protocol_ is _TCP_ or _UDP_, by default that of the
-	container's port, or TCP. _allTraffic_ steers all packets to these addresses instead. With
-	_requireZeroCopy_ the pod starts only if the node has all that zero-copy receive of io_uring
-	needs. With _netkit: true_ the pod gets a netkit device that leases the queue, named _rxq0_ or
-	_podIfName_, and does not start without the lease.
+_vf_ (object)
+	The settings of the port of an SR-IOV VF. See *Virtual functions*.
 
-_bond_
-	Makes the device a member of a bond in the pod; see *Bonds*.
+_ethtool_ (object)
+	The settings of the adapter, as *ethtool*(8) sets them. See *Adapter*.
 
-_driver_
-	With _vfio-pci_, the VF or whole NIC is bound to that driver for the claim, if its pool allows that. The pod
-	then gets no interface. With _default_ or an empty value, the device has the driver that its pool names, or else
-	its own driver.
+_requireQueueLease_ (boolean)
+	With _true_, the pod starts only if the kernel leases the receive queue to it. The default is _false_.
 
-_addVhostMount_
-	Whether containers get _/dev/vhost-net_ and _/dev/net/tun_.
+	Refused for any other device. See *netclaim-dmgr-rxqueue*(8).
 
-_rdma_
-	Whether the pod gets the RDMA device of its VF or NIC. Containers get the device files. If the kernel's RDMA mode
-	is exclusive, the RDMA device also moves into the pod. Refused for a VF or NIC without an RDMA device. A macvlan
-	or ipvlan gets the files of its parent's RDMA device, in shared mode only.
+_rxQueue_ (object)
+	What a receive queue gets.
 
-_rdmaUmad_
-	With _rdma_: whether containers also get the file for management datagrams.
+	Refused for any other device. See *netclaim-dmgr-rxqueue*(8).
 
-_ingress_, _egress_
-	The connections that the interface allows, see *Packet filters*.
+_rxQueue.netkit_ (boolean)
+	With _true_, the pod gets a netkit device that leases the queue, named _rxq0_ or _podIfName_, and does
+	not start without the lease. The default is _false_.
+
+_rxQueue.podEndpoint_ (object)
+	Steers the packets for one port of the pod's addresses to the queue.
+
+_rxQueue.podEndpoint.port_ (text or integer, required)
+	A number, or the name of a container's port.
+
+_rxQueue.podEndpoint.protocol_ (_TCP_ or _UDP_)
+	The protocol of the port. The default is that of the container's port, or _TCP_.
+
+_rxQueue.allTraffic_ (boolean)
+	With _true_, all packets to the pod's addresses are steered to the queue, instead of those for
+	_podEndpoint_. The default is _false_.
+
+_rxQueue.requireZeroCopy_ (boolean)
+	With _true_, the pod starts only if the node has all that zero-copy receive of io\_uring needs. The
+	default is _false_.
+
+_driver_ (text)
+	With _vfio-pci_, the VF or whole NIC is bound to that driver for the claim, if its pool allows that. By
+	default the device has the driver that its pool names, or else its own driver.
+
+	On vfio-pci the pod gets no interface. _default_ and an empty value select the default.
+
+_addVhostMount_ (boolean)
+	Whether containers get /dev/vhost-net and /dev/net/tun. The default is the pool's field of this name.
+
+_rdma_ (boolean)
+	Whether the pod gets the RDMA device of its VF or NIC, or of the parent of its macvlan or ipvlan. The
+	default is _false_, or for a VF or NIC the pool's field of this name.
+
+	Containers get the device files. If the kernel's RDMA mode is exclusive, the RDMA device also moves into
+	the pod. Refused for a VF or NIC without an RDMA device. A macvlan or ipvlan gets the files of its
+	parent's RDMA device, in shared mode only.
+
+_rdmaUmad_ (boolean)
+	With _rdma_: whether containers also get the file for management datagrams. The default is _false_.
+
+_pool_ (text)
+	The device is refused unless it is in this pool when the claim is prepared. By default it may be in any
+	pool.
+
+	The DeviceClass of a network has it, because a changed configuration can move a device that the
+	scheduler has chosen.
+
+_multusDefinitions_ (list of up to 64)
+	NetworkAttachmentDefinitions, each as _NAMESPACE/NAME_ or _NAME_. The device gets the settings of an
+	entry in the pod's annotation of Multus that names one of them.
+
+	The annotation is _k8s.v1.cni.cncf.io/networks_. The device gets the entry's _interface_, _ips_, _mac_
+	and _default-route_ as parameters of the claim. The claim is refused unless it has exactly one such
+	device for each entry. The chart's value _multusAnnotation_ sets this in a DeviceClass.
+
+_ipv4Addr_ (text, up to 43 bytes)
+	One more entry of _interface.addresses_, like _10.0.0.2/24_. There is no default.
+
+_ipv6Addr_ (text, up to 43 bytes)
+	One more entry of _interface.addresses_, like _fd00::2/64_. There is no default.
+
+; end list
 
 ## Interface
 
 These are in _interface_.
 
-_name_
-	The same as _podIfName_. Use one of them.
+; begin list: fields parameters.interface
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_type_
-	The kind of interface that the manager macvlan creates, *netclaim-dmgr-macvlan*(8): _MACVLAN_, _IPVLAN_, or _VLAN_,
-	which needs _vlan_. All other devices are _Passthrough_.
+_hardwareAddr_ (text)
+	The MAC address, like _02:00:00:00:00:01_. By default netclaim does not choose one.
 
-_ipvlan_
-	Settings of the type _IPVLAN_. _ipvlan.mode_ is _L2_, the default, _L3_ or _L3S_. _ipvlan.flag_
-	says how the ipvlans of one parent reach each other: directly with _Bridge_, the default, not at
-	all with _Private_, or through the switch with _VEPA_.
+	It cannot be a multicast address. For a VF the address is also set at the VF's port, even if the VF has
+	no interface.
 
-_hardwareAddr_
-	The MAC address, like _02:00:00:00:00:01_. It cannot be a multicast address. For a VF the address is
-	also set at the VF's port, even if the VF has no interface.
+_stableMAC_ (boolean)
+	With _true_, netclaim derives the MAC address from the names of pod and claim, so that it is the same on
+	any node. The default is _false_, but most networks turn it on.
 
-_stableMAC_
-	If _true_, and neither _hardwareAddr_ nor _vf.mac_ is set, netclaim derives _hardwareAddr_ from
-	names. The MAC address is then the same on any node and in every release. It is a locally administered
-	address that depends on _spec.clusterID_, the namespace, the claim's owner, the name of the pool, and
-	the device's position among the claim's devices of that pool. Renaming any of these changes the address.
+	It has no effect if _hardwareAddr_ or _vf.mac_ is set. The address is also the same in every release. It
+	is a locally administered address that depends on _spec.clusterID_, the namespace, the claim's owner,
+	the name of the pool, and the device's position among the claim's devices of that pool. Renaming any of
+	these changes the address.
 
-	For a claim from a template, the owner is the pod's name together with the pod's name for the claim. So one
-	template gives each replica its own address. For a claim for extended resources, the owner is the
-	pod's name. For any other claim, the owner is the claim's own name, whichever pod uses it. For commands and
-	services on a host, see *netclaim-run*(1).
+	For a claim from a template, the owner is the pod's name together with the pod's name for the claim. So
+	one template gives each replica its own address. For a claim for extended resources, the owner is the
+	pod's name. For any other claim, the owner is the claim's own name, whichever pod uses it. For commands
+	and services on a host, see *netclaim-run*(1).
 
 	The members of a bond have the address of the first member. A claim waits while another claim on the
-	node has its MAC address. An ipvlan interface keeps the MAC address of its parent, and uses the derived address
-	only in its DHCP messages; without DHCP the parameter is refused for an ipvlan.
+	node has its MAC address. An ipvlan interface keeps the MAC address of its parent, and uses the derived
+	address only in its DHCP messages; without DHCP the parameter is refused for an ipvlan.
 
-_mtu_
-	The MTU in bytes, 68 to 65535. The adapter may allow less. IPv6 needs at least 1280.
+_mtu_ (integer, 68 to 65535)
+	The MTU in bytes. The adapter may allow less, and IPv6 needs at least 1280. By default it is not
+	changed, unless a DHCP server sends an MTU.
 
-_txQueueLen_
-	The length of the transmit queue in packets, 0 to 32767.
+_txQueueLen_ (integer, 0 to 32767)
+	The length of the transmit queue in packets. By default it is not changed.
 
-_gsoMaxSize_, _groMaxSize_
-	The largest packet, in bytes, for segmentation offload when sending (GSO), and for merging
-	received packets (GRO).
+_gsoMaxSize_ (integer, 1 to 4294967295)
+	The largest packet, in bytes, for segmentation offload when sending (GSO). By default it is not changed.
 
-_gsoIPv4MaxSize_, _groIPv4MaxSize_
-	The same for IPv4.
+_groMaxSize_ (integer, 1 to 4294967295)
+	The largest packet, in bytes, for merging received packets (GRO). By default it is not changed.
 
-_promiscuous_
-	Whether the interface receives every packet.
+_gsoIPv4MaxSize_ (integer, 1 to 4294967295)
+	The largest IPv4 packet, in bytes, for GSO. By default it is not changed.
 
-_allMulticast_
-	Whether it receives every multicast packet.
+_groIPv4MaxSize_ (integer, 1 to 4294967295)
+	The largest IPv4 packet, in bytes, for GRO. By default it is not changed.
 
-_staysDown_
-	With _true_, the interface is down until a program in the pod sets it up. It cannot have addresses, routes,
-	rules, neighbors or a VRF. Only for a macvlan, ipvlan, VLAN interface or port of a bridge.
+_type_ (_Passthrough_, _MACVLAN_, _IPVLAN_ or _VLAN_)
+	The kind of interface that the manager macvlan creates; _VLAN_ needs _vlan_. The default is the
+	configured type, or _MACVLAN_. All other devices are _Passthrough_.
 
-_addrGenMode_
-	How its link-local IPv6 address is made: _eui64_, _none_, _stable-privacy_, which needs a
-	secret in the form of an IPv6 address as _stable\_secret_ in _interfaceSysctlIPv6_, or
-	_random_.
+	See *netclaim-dmgr-macvlan*(8).
 
-_addressing_
-	Where the addresses come from. With _Static_, the default, they come from _addresses_ and _addressPool_.
+_ipvlan_ (object)
+	The settings of the type _IPVLAN_.
+
+_ipvlan.mode_ (_L2_, _L3_ or _L3S_)
+	With _L2_, the default, the interface takes part in the link layer. With _L3_ and _L3S_ the host routes
+	for it.
+
+_ipvlan.flag_ (_Bridge_, _Private_ or _VEPA_)
+	How the ipvlans of one parent reach each other: directly with _Bridge_, the default, not at all with
+	_Private_, or through the switch with _VEPA_.
+
+_promiscuous_ (boolean)
+	Whether the interface receives every packet. By default that is not changed.
+
+_allMulticast_ (boolean)
+	Whether the interface receives every multicast packet. By default that is not changed.
+
+_staysDown_ (boolean)
+	With _true_, the interface is down until a program in the pod sets it up, as KubeVirt does. The default
+	is _false_.
+
+	It cannot have addresses, routes, rules, neighbors or a VRF. Only for a macvlan, ipvlan, VLAN interface
+	or port of a bridge.
+
+_addrGenMode_ (_eui64_, _none_, _stable-privacy_ or _random_)
+	How the link-local IPv6 address is made. By default the mode is not changed.
+
+	_stable-privacy_ needs a secret in the form of an IPv6 address as _stable\_secret_ in
+	_interfaceSysctlIPv6_.
+
+_vrf_ (object)
+	The VRF (virtual routing and forwarding) that the interface belongs to.
+
+_vrf.name_ (text, required)
+	The name of the VRF's own interface, which is made if the pod does not have it.
+
+_vrf.table_ (integer, 1 to 4294967295)
+	The routing table of the VRF, by default the first free one; not 253 to 255.
+
+	If the pod has the VRF with another table, the pod is refused.
+
+_disableEbpfPrograms_ (boolean)
+	Whether the XDP and tc programs that the host has put on the interface are detached. The default is
+	_false_.
+
+	The claim's status and *statctl explain* have their IDs. They are not attached again after the claim. A
+	program that is pinned stays loaded: netclaim has no privilege to see or remove pins (*bpftool*(8) shows
+	them: _bpftool -f prog show id ID_). If a BPF link holds a program, only the owner of that link can
+	detach it, and the pod is refused. That applies both to pinned links and to the links of a running
+	process.
+
+_addressing_ (_Static_, _Inherit_, _DHCP_, _SLAAC_ or _Unnumbered_)
+	Where the addresses come from: with _Static_, the default, from _addresses_ and _addressPool_; with
+	_DHCP_ from a server; with _SLAAC_ from a router; with _Inherit_ from the interface on the host. With
+	_Unnumbered_ there are none.
 
 	With _DHCP_, a DHCP server takes the place of the address pool, see *netclaim-ipam-dhcp*(8).
 
-	With _SLAAC_, the interface also gets an address from a router advertisement. The pod's containers wait up to 20
-	seconds for that address. After that time the sandbox fails, and the kubelet tries again.
+	With _SLAAC_, the interface also gets an address from a router advertisement. The pod's containers wait
+	up to 20 seconds for that address. After that time the sandbox fails, and the kubelet tries again.
 
-	With _Inherit_, the interface has the addresses, routes and neighbors that it had on the host. A route that was not
-	in the main table keeps its table. The host's rules are not copied, so select that table with _rules_.
+	With _Inherit_, the interface has the addresses, routes and neighbors that it had on the host. A route
+	that was not in the main table keeps its table. The host's rules are not copied, so select that table
+	with _rules_.
 
-	With _Unnumbered_, the interface has no address and ignores router advertisements. _Inherit_ and _Unnumbered_
-	exclude _addresses_ and _addressPool_. An interface for which no address is requested at all has the kernel's
-	defaults, and so follows router advertisements.
+	With _Unnumbered_, the interface has no address and ignores router advertisements. _Inherit_ and
+	_Unnumbered_ exclude _addresses_ and _addressPool_. An interface for which no address is requested at
+	all has the kernel's defaults, and so follows router advertisements.
 
-_addresses_
-	Up to 16 static IP addresses. Each is a text like _10.0.0.2/24_, or a map with the following
-	fields. *Address conflicts* says what happens if an address is already in use.
+_addresses_ (list of up to 16)
+	Static IP addresses. Each is a text like _10.0.0.2/24_, or an object with that text as _address_.
 
-_addresses[].address_
-	The address with the length of its subnet. Required.
+	*Address conflicts* says what happens if an address is already in use.
 
-_addresses[].peer_
-	The address of the other end of a point-to-point link.
+_addresses[].address_ (text, up to 43 bytes, required)
+	The address with the length of its subnet, like _10.0.0.2/24_.
 
-_addresses[].broadcast_
-	The broadcast address, for IPv4 only. By default it is the last address of the subnet. A /31, a /32 and
-	an address with a _peer_ have none. _0.0.0.0_ means none.
+_addresses[].peer_ (text, up to 43 bytes)
+	The address of the other end of a point-to-point link, by default none.
 
-_addresses[].metric_
-	The metric of the route to the address's subnet.
+_addresses[].broadcast_ (text, up to 43 bytes)
+	The broadcast address, for IPv4 only; _0.0.0.0_ means none. By default it is the last address of the
+	subnet.
 
-_addresses[].noDAD_
-	For IPv6: use the address at once, without duplicate address detection. Otherwise the pod's containers wait
-	a second for the detection, and do not start if another host has the address.
+	A /31, a /32 and an address with a _peer_ have none.
 
-_addresses[].noPrefixRoute_
-	Add no route to the address's subnet.
+_addresses[].metric_ (integer, 0 to 4294967295)
+	The metric of the route to the address's subnet. The default is the kernel's.
 
-_addresses[].validLifetime_, _addresses[].preferredLifetime_
-	Seconds for which the address exists, and for which new connections use it. By
-	default both are unlimited. The second cannot be longer than the first.
+_addresses[].noDAD_ (boolean)
+	For IPv6: with _true_, the address is used at once, without duplicate address detection. The default is
+	_false_.
 
-_addressPool_
-	The address pool of the node's configuration from which the interface gets an address
-	of each family, beside those of _addresses_.
+	Otherwise the pod's containers wait a second for the detection, and do not start if another host has the
+	address.
 
-_dhcp_
-	_true_ is short for _addressing: DHCP_.
+_addresses[].noPrefixRoute_ (boolean)
+	With _true_, no route to the address's subnet is added. The default is _false_.
 
-_defaultRoute_
-	How the interface's default route relates to the pod's own default route. With _Fallback_ it has a higher
-	metric. With _Preferred_ it comes first, and is used instead of the pod's own; see *Routing*. With _None_ it is left out. With _Fallback_ and _Preferred_, the
-	_gateway_ of an address pool or plugin becomes the default route if no other default route is given.
-	Of several preferred routes, the pod uses that of the interface that is attached first. For the annotation of
-	Multus that is the last entry.
+_addresses[].validLifetime_ (integer, 1 to 4294967295)
+	The seconds for which the address exists, by default unlimited.
 
-_sourceRouting_
-	Whether packets from the interface's addresses always leave through this interface, whatever the main table
-	says. This is for several interfaces in one subnet. The interface gets the routing table 10000 plus its index,
-	with its subnets and routes, and a rule for each address. Not with _vrf_, _SLAAC_ or
-	_Unnumbered_.
+_addresses[].preferredLifetime_ (integer, 0 to 4294967295)
+	The seconds for which new connections use the address. The default and the maximum is _validLifetime_.
 
-_sourceRoutingOnly_
-	As _sourceRouting_, and the main table gets no route of the interface. Only answers, and sockets
-	that are bound to the interface or its address, use it. The interface ignores router
-	advertisements, and its _rp\_filter_ is 2. Not with _defaultRoute: Preferred_.
+_addressPool_ (text)
+	The address pool from which the interface gets an address of each family, beside those of _addresses_.
+	By default there is none.
 
-_vrf_
-	The VRF (virtual routing and forwarding) that the interface belongs to.
+_defaultRoute_ (_Fallback_, _Preferred_ or _None_)
+	Whether the interface's default route is used after the pod's own (_Fallback_), instead of it
+	(_Preferred_), or left out (_None_). By default the interface has a default route only if its routes
+	include one.
 
-_vrf.name_
-	The name of the VRF's own interface, which is made if the pod does not have it.
-	Required.
+	With _Fallback_ the route has a higher metric. With _Preferred_ it comes first; see *Routing*. With
+	_Fallback_ and _Preferred_, the _gateway_ of an address pool or plugin becomes the default route if no
+	other default route is given. Of several preferred routes, the pod uses that of the interface that is
+	attached first. For the annotation of Multus that is the last entry.
 
-_vrf.table_
-	The routing table of the VRF, by default the first free one; not 253 to 255. If the
-	pod has the VRF with another table, the pod is refused.
+_sourceRouting_ (boolean)
+	Whether packets from the interface's addresses always leave through this interface, whatever the main
+	table says. The default is _false_.
 
-_disableEbpfPrograms_
-	Whether the BPF programs that the host has put on the interface are detached: XDP programs
-	and those of tc. The claim's status and *statctl explain* have their IDs. They are not
-	attached again after the claim. A program that is pinned stays loaded: netclaim has no
-	privilege to see or remove pins (*bpftool*(8) shows them: _bpftool -f prog show id ID_). If a
-	BPF link holds a program, only the owner of that link can detach it, and the pod is refused. That applies both to
-	pinned links and to the links of a running process.
+	This is for several interfaces in one subnet. The interface gets the routing table 10000 plus its index,
+	with its subnets and routes, and a rule for each address. Not with _vrf_, _SLAAC_ or _Unnumbered_.
 
-_forwarding_
-	Short for the sysctl _forwarding_ of IPv4 and IPv6.
+_sourceRoutingOnly_ (boolean)
+	With _true_, _sourceRouting_ applies and the main table gets no route of the interface. The default is
+	_false_.
 
-_arpIgnore_, _arpAnnounce_
-	Short for the sysctls _arp\_ignore_, 0 to 8, and _arp\_announce_, 0 to 2. A shorthand
-	and its sysctl in _interfaceSysctlIPv4_ exclude each other.
+	Only answers, and sockets that are bound to the interface or its address, use it. The interface ignores
+	router advertisements, and its _rp\_filter_ is 2. Not with _defaultRoute: Preferred_.
+
+_name_ (text)
+	Another spelling of _podIfName_, with the same default. Use one of them.
+
+_dhcp_ (boolean)
+	With _true_, this is short for _addressing: DHCP_. The default is _false_.
+
+_forwarding_ (boolean)
+	Short for the sysctl _forwarding_ of IPv4 and IPv6. By default it is not changed.
+
+_arpIgnore_ (integer, 0 to 8)
+	Short for the sysctl _arp\_ignore_. By default only _sourceRouting_ changes it.
+
+_arpAnnounce_ (integer, 0 to 2)
+	Short for the sysctl _arp\_announce_. By default only _sourceRouting_ changes it.
+
+; end list
+
+A shorthand and its sysctl in _interfaceSysctlIPv4_ exclude each other.
 
 ## Checks of a new interface
 
@@ -1200,63 +1629,92 @@ A server that calls *connect*(2) on its wildcard socket, as iperf3 and nc do, ca
 the socket to the address of eth0, and it then receives nothing more from the client. Bind such a server to the
 interface's address.
 
-_routes[].destination_
-	A subnet, or _default_, which has the family of the gateway. Required.
+; begin list: fields parameters.routes[] routes[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_routes[].gateway_
-	The address of the next hop. Without it the destination is on the link, and *statctl check* warns of that unless
-	the route has _scope: 253_. The routes of a network or address pool have a default gateway, see *Address pools*.
+_routes[].destination_ (text, up to 43 bytes, required)
+	A subnet, or _default_, which has the family of the gateway.
 
-_routes[].viaRouter_
-	The next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or IPAM
-	plugin. If there is none, the route's own _gateway_ is used, and without that the claim is refused.
+_routes[].gateway_ (text, up to 43 bytes)
+	The address of the next hop. By default the destination is on the link, but the route of a network or
+	address pool uses the gateway of its range.
 
-_routes[].source_
-	The source address that is preferred for packets by this route.
+	*statctl check* warns of a claim's route without a gateway unless the route has _scope: 253_. *Address
+	pools* has the rules for the routes of a network or address pool.
 
-_routes[].scope_
-	The scope of an IPv4 route, by its number: 0 global, 253 link, 254 host. A route with a
-	gateway has scope 0.
+_routes[].viaRouter_ (boolean)
+	With _true_, the next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or
+	IPAM plugin. The default is _false_.
 
-_routes[].table_
+	If there is none, the route's own _gateway_ is used, and without that the claim is refused.
+
+_routes[].source_ (text, up to 43 bytes)
+	The source address that is preferred for packets by this route. By default the kernel chooses it.
+
+_routes[].scope_ (integer, 0 to 254)
+	The scope of an IPv4 route, by its number: 0 global, 253 link, 254 host. A route with a gateway has
+	scope 0. For other routes the default is 253.
+
+_routes[].table_ (integer, 0 to 4294967295)
 	The routing table. 0, the default, is the main table, or that of the interface's VRF.
 
-_routes[].metric_
-	Of several routes to one destination, the route with the lowest metric is used.
+_routes[].metric_ (integer, 0 to 4294967295)
+	Of several routes to one destination, the route with the lowest metric is used. The default is the
+	kernel's: 0, or 1024 in IPv6.
 
-_routes[].mtu_
-	The MTU of the path, 68 to 65535.
+_routes[].mtu_ (integer, 68 to 65535)
+	The MTU of the path, by default that of the interface.
 
-_routes[].advMSS_
-	The size of TCP segments to announce, 1 to 65535.
+_routes[].advMSS_ (integer, 1 to 65535)
+	The size of TCP segments to announce. By default it follows from the MTU.
 
-_routes[].onLink_
-	The gateway is on the link, even if it is in no subnet of the interface.
+_routes[].onLink_ (boolean)
+	With _true_, the gateway is on the link, even if it is in no subnet of the interface. The default is
+	_false_.
 
-_rules[].priority_
-	1 to 32765; lower ones are first. Without it, or with 0, the rule has the next free
-	priority before the rule of the main table.
+; end list
 
-_rules[].source_, _rules[].destination_
-	The rule applies only to packets from and to these subnets. Both must be of one family.
+; begin list: fields parameters.rules[] rules[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_rules[].mark_, _rules[].mask_
-	The firewall mark of the packets, and which of its bits are compared.
+_rules[].priority_ (integer, 0 to 32765)
+	Rules with a lower number come first. With 0, the default, the rule has the next free priority before
+	the rule of the main table.
 
-_rules[].incoming_
-	The rule is only for packets that come in by the interface.
+_rules[].source_ (text, up to 43 bytes)
+	The rule applies only to packets from this subnet, by default from any.
 
-_rules[].table_
+_rules[].destination_ (text, up to 43 bytes)
+	The rule applies only to packets to this subnet, by default to any. It must have the family of _source_.
+
+_rules[].mark_ (integer, 0 to 4294967295)
+	The rule applies only to packets with this firewall mark, by default with any.
+
+_rules[].mask_ (integer, 0 to 4294967295)
+	The bits of the mark that are compared, by default all.
+
+_rules[].incoming_ (boolean)
+	With _true_, the rule applies only to packets that come in by the interface. The default is _false_.
+
+_rules[].table_ (integer, 0 to 4294967295)
 	The routing table to use. 0, the default, is the main table.
 
-_neighbors[].destination_
-	The IP address of the neighbor. Required.
+; end list
 
-_neighbors[].hardwareAddr_
-	Its MAC address.
+; begin list: fields parameters.neighbors[] neighbors[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_neighbors[].proxy_
-	Instead of a MAC address: the interface answers for this address.
+_neighbors[].destination_ (text, up to 43 bytes, required)
+	The IP address of the neighbor.
+
+_neighbors[].hardwareAddr_ (text)
+	The MAC address of the neighbor. There is no default.
+
+_neighbors[].proxy_ (boolean)
+	Instead of a MAC address: with _true_, the interface answers for this IP address. The default is
+	_false_.
+
+; end list
 
 ## What stays on eth0
 
@@ -1300,26 +1758,75 @@ gets its addresses from an IPv6 router.
 
 ## Packet filters
 
-A network, a pool, and the parameters of a class or claim can have the following lists.
+A network, a pool, and the parameters of a class or claim can have the lists _ingress_ and _egress_. They have the only
+connections that the pod accepts, and may open, through the interface. An empty list allows no connection.
+Without the list, or with a key that has no value, all connections are allowed. A connection is allowed if one rule
+matches both its peer and its port.
 
-_ingress_, _egress_
-	The only connections that the pod accepts, and may open, through the interface. An empty list allows no connection.
-	Without the list, or with a key that has no value, all connections are allowed. A connection is allowed if one rule
-	matches both its peer and its port.
+; begin list: fields parameters.ingress[] ingress[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_ingress[].from_, _egress[].to_
-	The peers that the rule allows. A rule without peers allows all peers. Each peer has an _ipBlock_ with the subnet
-	_cidr_, and optionally with smaller subnets in _except_ that are left out.
+_ingress[].from_ (list of up to 16384)
+	The sources that the rule allows, by default all.
 
-_ingress[].ports_, _egress[].ports_
-	The destination ports that the rule allows. A rule without ports allows all ports and protocols. Each entry has a
-	_protocol_: _TCP_ (the default), _UDP_ or _SCTP_. _port_ is a number, by default any port. With _endPort_ the entry
-	is a range of ports.
+_ingress[].from[].ipBlock_ (object)
+	The addresses of the peer. Each peer must have this field.
 
-	Three more protocols take no port. _ICMP_ stands for ICMP and ICMPv6. _VRRP_ is the protocol of keepalived.
-	_Discovery_ is UDP to an address and port that has sent a multicast or broadcast in the last 10 seconds.
-	If a filter has no _egress_, hosts in the interface's subnets may answer such a request without a
-	rule, provided that the pod has sent the request from port 32768 or above.
+_ingress[].from[].ipBlock.cidr_ (text, required)
+	A subnet, like _192.168.1.0/24_.
+
+_ingress[].from[].ipBlock.except_ (list of up to 16384)
+	Smaller subnets in _cidr_ that are left out.
+
+_ingress[].ports_ (list of up to 16384)
+	The destination ports that the rule allows, by default all ports and protocols.
+
+_ingress[].ports[].protocol_ (_TCP_, _UDP_, _SCTP_, _ICMP_, _VRRP_ or _Discovery_)
+	The protocol, by default _TCP_. _ICMP_, _VRRP_ and _Discovery_ take no port. _Discovery_ is the UDP
+	answers to a multicast or broadcast.
+
+	_ICMP_ stands for ICMP and ICMPv6. _VRRP_ is the protocol of keepalived. _Discovery_ is UDP to an
+	address and port that has sent a multicast or broadcast in the last 10 seconds. If a filter has no
+	_egress_, hosts in the interface's subnets may answer such a request without a rule, provided that the
+	pod has sent the request from port 32768 or above.
+
+_ingress[].ports[].port_ (integer, 1 to 65535)
+	The number of the port, by default any port.
+
+_ingress[].ports[].endPort_ (integer, 1 to 65535)
+	The last port of a range that begins at _port_. By default there is no range.
+
+; end list
+
+; begin list: fields parameters.egress[] egress[].
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_egress[].to_ (list of up to 16384)
+	The destinations that the rule allows, by default all.
+
+_egress[].to[].ipBlock_ (object)
+	The addresses of the peer. Each peer must have this field.
+
+_egress[].to[].ipBlock.cidr_ (text, required)
+	A subnet, like _192.168.1.0/24_.
+
+_egress[].to[].ipBlock.except_ (list of up to 16384)
+	Smaller subnets in _cidr_ that are left out.
+
+_egress[].ports_ (list of up to 16384)
+	The destination ports that the rule allows, by default all ports and protocols.
+
+_egress[].ports[].protocol_ (_TCP_, _UDP_, _SCTP_, _ICMP_, _VRRP_ or _Discovery_)
+	The protocol, by default _TCP_. _ICMP_, _VRRP_ and _Discovery_ take no port. _Discovery_ is the UDP
+	answers to a multicast or broadcast.
+
+_egress[].ports[].port_ (integer, 1 to 65535)
+	The number of the port, by default any port.
+
+_egress[].ports[].endPort_ (integer, 1 to 65535)
+	The last port of a range that begins at _port_. By default there is no range.
+
+; end list
 
 A connection must pass both the lists of the pool or network and the lists of the parameters. Within the parameters, a
 list of the claim replaces the list of its class, or of the _parameters_ of the pool or network.
@@ -1400,72 +1907,139 @@ NET\_ADMIN, or with NET\_RAW and an AF\_XDP socket.
 These are in _ethtool_. They are set while the device is prepared, and restored after the claim. A
 setting that the adapter does not support is refused.
 
-_features_
-	A map from features to _true_ or _false_, with the names of *ethtool -k*.
+; begin list: fields parameters.ethtool
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_privateFlags_
-	The same for the flags of the driver, with the names of *ethtool --show-priv-flags*.
+_features_ (map of up to 64)
+	A map from features to _true_ or _false_, with the names of _ethtool -k_.
 
-_rings_
-	The sizes of the adapter's rings: _rings.rx_, _rings.rxMini_, _rings.rxJumbo_ and
-	_rings.tx_.
+_privateFlags_ (map of up to 64)
+	A map from flags of the driver to _true_ or _false_, with the names of _ethtool --show-priv-flags_.
 
-_channels_
-	The numbers of queues: _channels.rx_, _channels.tx_, _channels.other_ and
-	_channels.combined_.
+_rings_ (object)
+	The sizes of the adapter's rings, as in _ethtool -G_.
 
-_coalesce_
-	After how many microseconds or packets the adapter interrupts: _coalesce.rxUsecs_,
-	_coalesce.rxFrames_, _coalesce.txUsecs_ and _coalesce.txFrames_. With
-	_coalesce.adaptiveRx_ or _coalesce.adaptiveTx_ the driver chooses them; it cannot be
-	combined with the fixed values of its direction.
+_rings.rx_ (integer, 0 to 4294967295)
+	The entries of the receive ring, by default unchanged.
 
-_pause_
-	Flow control of Ethernet: _pause.autoneg_ negotiates it with the other end, _pause.rx_
-	obeys pause frames, _pause.tx_ sends them.
+_rings.rxMini_ (integer, 0 to 4294967295)
+	The entries of the receive ring for small frames, by default unchanged.
 
-_fec_
-	A list of modes of forward error correction: _auto_, _off_, _rs_, _baser_, _llrs_.
+_rings.rxJumbo_ (integer, 0 to 4294967295)
+	The entries of the receive ring for jumbo frames, by default unchanged.
 
-_rss_
-	How received packets are spread over the queues: _rss.equal_ is the number of queues,
-	counted from the first, that share them evenly, _rss.key_ the key of the hash, like
-	_6d:5a:…_.
+_rings.tx_ (integer, 0 to 4294967295)
+	The entries of the transmit ring, by default unchanged.
+
+_channels_ (object)
+	The numbers of queues, as in _ethtool -L_.
+
+_channels.rx_ (integer, 0 to 4294967295)
+	The queues that only receive, by default unchanged.
+
+_channels.tx_ (integer, 0 to 4294967295)
+	The queues that only send, by default unchanged.
+
+_channels.other_ (integer, 0 to 4294967295)
+	The queues for other purposes, by default unchanged.
+
+_channels.combined_ (integer, 0 to 4294967295)
+	The queues that receive and send, by default unchanged.
+
+_coalesce_ (object)
+	When the adapter interrupts, as in _ethtool -C_.
+
+_coalesce.rxUsecs_ (integer, 0 to 4294967295)
+	The microseconds from a received packet to the interrupt, by default unchanged.
+
+_coalesce.rxFrames_ (integer, 0 to 4294967295)
+	The received packets that cause an interrupt, by default unchanged.
+
+_coalesce.txUsecs_ (integer, 0 to 4294967295)
+	The microseconds from a sent packet to the interrupt, by default unchanged.
+
+_coalesce.txFrames_ (integer, 0 to 4294967295)
+	The sent packets that cause an interrupt, by default unchanged.
+
+_coalesce.adaptiveRx_ (boolean)
+	Whether the driver chooses _rxUsecs_ and _rxFrames_, by default unchanged. _true_ excludes those fields.
+
+_coalesce.adaptiveTx_ (boolean)
+	Whether the driver chooses _txUsecs_ and _txFrames_, by default unchanged. _true_ excludes those fields.
+
+_pause_ (object)
+	The flow control of Ethernet, as in _ethtool -A_.
+
+_pause.autoneg_ (boolean)
+	Whether flow control is negotiated with the other end, by default unchanged.
+
+_pause.rx_ (boolean)
+	Whether the adapter obeys pause frames, by default unchanged.
+
+_pause.tx_ (boolean)
+	Whether the adapter sends pause frames, by default unchanged.
+
+_fec_ (list of up to 5)
+	Modes of forward error correction, as in _ethtool --set-fec_: _auto_, _off_, _rs_, _baser_ or _llrs_.
+
+_rss_ (object)
+	How received packets are spread over the queues, as in _ethtool -X_.
+
+_rss.equal_ (integer, 1 to 65536)
+	The number of queues, counted from the first, that share the packets evenly. By default the spreading is
+	not changed.
+
+_rss.key_ (text, up to 156 bytes)
+	The key of the hash in hexadecimal bytes, like _6d:5a:…_, by default unchanged.
+
+; end list
 
 ## Virtual functions
 
 These are in _vf_. They are set through the PF, as by *ip link set DEVICE vf*, and restored
 after the claim. They are refused for any device that is not an SR-IOV VF.
 
-_vlan_
-	The same as the parameter _vlan_ outside _vf_. Use one of them.
+; begin list: fields parameters.vf
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_qos_
-	The priority of the VF's frames in the VLAN, 0 to 7.
+_vlanProto_ (_802.1q_ or _802.1ad_)
+	The protocol of the VLAN's tag. The default is _802.1q_.
 
-_vlanProto_
-	The protocol of the VLAN's tag: _802.1q_, the default, or _802.1ad_.
+_qos_ (integer, 0 to 7)
+	The priority of the VF's frames in the VLAN. The default is 0.
 
-_mac_
-	The MAC address of the VF, at its port and on its interface. It has the effect of
-	_interface.hardwareAddr_, and can also be used in a pool that Multus attaches.
+_mac_ (text)
+	The MAC address of the VF, at its port and on its interface. By default it is not changed.
 
-_guid_
-	The node and port GUID of an InfiniBand VF, like _02:00:00:00:00:00:00:01_. Such a
-	VF has no _vlan_ and no _mac_. Without _guid_ the VF keeps its own GUID; if that is 0, netclaim gives it a GUID.
+	It has the effect of _interface.hardwareAddr_, and can also be used in a pool that Multus attaches.
 
-_spoofChk_
-	Whether the adapter drops frames whose source is not the VF's own MAC address.
+_guid_ (text)
+	The node and port GUID of an InfiniBand VF, like _02:00:00:00:00:00:00:01_. By default the VF keeps its
+	own GUID; if that is 0, netclaim gives it a GUID.
 
-_trust_
-	Whether the VF may change its MAC address and receive all frames.
+	Such a VF has no _vlan_ and no _mac_.
 
-_linkState_
+_spoofChk_ (boolean)
+	Whether the adapter drops frames whose source is not the VF's own MAC address. By default that is not
+	changed.
+
+_trust_ (boolean)
+	Whether the VF may change its MAC address and receive all frames. By default that is not changed.
+
+_linkState_ (_auto_, _enable_ or _disable_)
 	With _auto_ the VF has the link state of its PF. With _enable_ its link is always up, and with _disable_
-	always down.
+	always down. By default the setting is not changed.
 
-_minTxRate_, _maxTxRate_
-	The rate in Mbit/s that the VF is guaranteed, and the rate that it cannot exceed. 0 means no such rate.
+_minTxRate_ (integer, 0 to 4294967295)
+	The rate in Mbit/s that the VF is guaranteed; 0 means none. By default it is not changed.
+
+_maxTxRate_ (integer, 0 to 4294967295)
+	The rate in Mbit/s that the VF cannot exceed; 0 means no limit. By default it is not changed.
+
+_vlan_ (integer, 0 to 4094)
+	Another spelling of the parameter _vlan_ outside _vf_, with the same default. Use one of them.
+
+; end list
 
 ## Bonds
 
@@ -1475,34 +2049,48 @@ are _NAME\_0_, _NAME\_1_ and so on. They are Ethernet VFs or whole NICs, with
 an interface and without _rdma_. _vlan_, _vf_ and _ethtool_ are set on each member and may
 differ. All other parameters belong to the bond, and must be the same for all. _bond_ has:
 
-_mode_
-	Required: _active-backup_, _balance-rr_, _balance-xor_, _broadcast_, _802.3ad_,
-	_balance-tlb_ or _balance-alb_. The last three are refused for VFs. A
-	bond that changes a VF's MAC address needs _interface.hardwareAddr_ or _vf.trust_.
+; begin list: fields parameters.bond
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
-_miimon_
-	Milliseconds between two checks of the members' links, 10 to 10000. The default is 100.
+_mode_ (_balance-rr_, _active-backup_, _balance-xor_, _broadcast_, _802.3ad_, _balance-tlb_ or _balance-alb_)
+	How the members share the traffic. There is no default: the class or the claim must set it.
 
-_updelay_, _downdelay_
-	Milliseconds before a change of a link counts, a multiple of _miimon_. The default is 0.
+	_802.3ad_, _balance-tlb_ and _balance-alb_ are refused for VFs. A bond that changes a VF's MAC address
+	needs _interface.hardwareAddr_ or _vf.trust_.
 
-_failOverMac_
-	For _active-backup_. With 0, all members get the bond's MAC address. With 1, the bond takes the MAC address of
-	the active member, and _neighbors_ are refused. With 2, the active member gets the bond's MAC address. The
-	default is 1 if a member is a VF and _interface.hardwareAddr_ is not set, otherwise 0.
+_miimon_ (text or integer)
+	The milliseconds between two checks of the members' links, 10 to 10000. The default is 100.
 
-_xmitHashPolicy_
-	For _balance-xor_, _802.3ad_, and _balance-tlb_ with _tlbDynamicLb: 0_: _layer2_ (the
-	default), _layer2+3_, _layer3+4_, _encap2+3_, _encap3+4_ or _vlan+srcmac_.
+_updelay_ (integer, 0 to 600000)
+	The milliseconds until a member that has a carrier again is used, a multiple of _miimon_. The default is
+	0.
 
-_lacpRate_
-	For _802.3ad_: _slow_ (the default) or _fast_.
+_downdelay_ (integer, 0 to 600000)
+	The milliseconds until a member without a carrier is no longer used, a multiple of _miimon_. The default
+	is 0.
 
-_allSlavesActive_
-	1: frames that arrive on inactive members are delivered, too. The default is 0.
+_failOverMac_ (integer, 0 to 2)
+	For _active-backup_. With 0, all members get the bond's MAC address. With 1, the bond takes that of the
+	active member. With 2, the active member gets the bond's. The default is 1 if a member is a VF and
+	_interface.hardwareAddr_ is not set, otherwise 0.
 
-_tlbDynamicLb_
-	For _balance-tlb_. 1, the default: flows are distributed by load. 0: by their hash.
+	With 1, _neighbors_ are refused.
+
+_xmitHashPolicy_ (_layer2_, _layer3+4_, _layer2+3_, _encap2+3_, _encap3+4_ or _vlan+srcmac_)
+	The headers that choose the member. The default is _layer2_.
+
+	Only for _balance-xor_, _802.3ad_, and _balance-tlb_ with _tlbDynamicLb: 0_.
+
+_lacpRate_ (_slow_ or _fast_)
+	For _802.3ad_: how often the switch is asked to send LACP. The default is _slow_.
+
+_allSlavesActive_ (integer, 0 to 1)
+	With 1, frames that arrive on inactive members are delivered, too. The default is 0.
+
+_tlbDynamicLb_ (integer, 0 to 1)
+	For _balance-tlb_. With 1, the default, flows are distributed by load, and with 0 by their hash.
+
+; end list
 
 ## Changes under a running pod
 

@@ -29,7 +29,8 @@ PATTERNS = {
 }
 # In a network these must have a value: left empty, they would allow all connections.
 FILTER_FIELDS = {"ingress", "egress", "from", "to", "ports", "ipBlock"}
-COPIED = ("type", "enum", "required", "pattern", "minimum", "maximum", "maxLength", "maxItems")
+BOUNDS = ("minimum", "maximum", "maxLength", "maxItems")
+COPIED = ("description", "type", "enum", "required", "pattern", *BOUNDS)
 LINE_WIDTH = 160
 
 

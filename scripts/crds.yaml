@@ -16,15 +16,6 @@ fields:
     required: [type]
     properties:
       type: {description: Name of the plugin's program., type: string, pattern: "^[A-Za-z0-9_-][A-Za-z0-9._-]*$"}
-  # Routes have the table of a claim's parameters, in which these texts are only fragments.
-  addressPools.routes.metric: &metric {description: The route with the lowest metric is used.}
-  networks.routes.metric: *metric
-  addressPools.routes.mtu: &mtu {description: MTU of the path.}
-  networks.routes.mtu: *mtu
-  addressPools.routes.scope: &scope {description: "Scope of an IPv4 route by its number: 0 global, 253 link, 254 host."}
-  networks.routes.scope: *scope
-  addressPools.routes.table: &table {description: "Routing table; 0 is the main table, or that of the interface's VRF."}
-  networks.routes.table: *table
   clusterSubnets: {<<: *atomic, bounds: [maxItems]}
   deviceAttributes: *atomic
   deviceTaints.*: {default: NoSchedule}

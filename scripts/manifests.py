@@ -48,7 +48,7 @@ def structural(schema: Schema) -> Schema:
     else:
         found = {"type": "string" if "enum" in schema else schema["type"]}
     if text := schema.get("description"):
-        found = {"description": f"{text[0].upper()}{text[1:]}.", **found}
+        found = {"description": text, **found}
     if "enum" in schema:
         found["enum"] = schema["enum"]
     if "required" in schema:

@@ -2,26 +2,92 @@
 # SPDX-License-Identifier: Apache-2.0
 """Writes the reference: reference.py BUILD DIRECTORY
 
-BUILD has the programs. DIRECTORY is the top of the repository, or a directory for a copy. It gets
-docs/reference/man, which has each manual page as Markdown.
+BUILD has the programs. DIRECTORY is the top of the repository, or a directory for a copy.
+
+The manual pages in man/ say where each generated list stands, see man_lists.py. This script fills
+those lists, collects them by subject in docs/reference, and converts each manual page to Markdown
+in docs/reference/man.
 """
 
+import itertools
 import pathlib
 import sys
+from collections.abc import Callable, Iterator
 
-from man_markdown import page_as_markdown
-from website import ROOT
+from man_lists import Entry, ManList, lists_in, with_lists
+from man_markdown import Converter, page_as_markdown
+from reference_fields import Fields
+from website import ROOT, anchor
 
 NOTICE = '<!-- Do not edit: "make manifests" writes this file from {}. -->\n\n'
+# The file, its title and first paragraph, and how the commands of its lists begin. A list is in
+# the first file that matches.
+SUBJECTS = (
+    (
+        "networks",
+        "Fields of a network",
+        "These are the fields of an entry of `networks`, in the chart's values, a NodeConfig or a "
+        "ClusterConfig. [Networks and recipes](../networks.md) has examples.",
+        "fields spec.networks",
+    ),
+    (
+        "configuration",
+        "Fields of a node's configuration",
+        "These are the fields of `spec` in a NodeConfig, of `spec.spec` in a ClusterConfig, and of "
+        "the chart's value `nodeConfig`. [Networks](networks.md) have a page of their own. A list "
+        "or map is empty by default, unless its text says otherwise.",
+        "fields spec",
+    ),
+    (
+        "parameters",
+        "Parameters of a claim",
+        "These are the fields of `opaque.parameters` in a ResourceClaim or DeviceClass, and of "
+        "`parameters` in a network or pool. A default applies if none of these sets the field. A "
+        "list or map is empty by default, unless its text says otherwise.",
+        "fields parameters",
+    ),
+)
+
+
+def fill_lists(build: pathlib.Path, lists: list[ManList]) -> None:
+    sources: dict[str, Callable[[ManList], list[Entry]]] = {
+        "fields": Fields(build, lists).entries,
+    }
+    for one in lists:
+        one.fill(sources[one.kind](one))
+
+
+def sections_of(pages: dict[str, str], lists: list[ManList]) -> Iterator[str]:
+    """The blocks of Markdown for these lists, with a section for each of the manual's."""
+    for (page, section), group in itertools.groupby(lists, lambda one: (one.page, one.section)):
+        name, _, number = page.rpartition(".")
+        converter = Converter(pages, page, "man/", "../../")
+        is_general = section in ("CONFIGURATION", "OPTIONS", "METRICS") and number in "18"
+        yield f"## {name if is_general else section.capitalize() if section.isupper() else section}"
+        yield f"See also [{section} in {name}({number})](man/{page}.md#{anchor(section)})."
+        for entry in (entry for one in group for entry in one.entries):
+            yield f"### `{entry.name}`"
+            yield from filter(None, map(converter.text, (entry.form, entry.text, entry.notes)))
 
 
 def files(build: pathlib.Path) -> dict[str, str]:
     """The text of each file, by its path from the top of the repository."""
-    pages = {path.stem: path.read_text() for path in sorted(ROOT.glob("man/*.scd"))}
-    found = {}
+    paths = sorted(ROOT.glob("man/*.scd"), key=lambda path: (path.stem[-1] in "18", path))
+    pages = {path.stem: path.read_text() for path in paths}
+    by_page = {page: lists_in(page, source) for page, source in pages.items()}
+    lists = [one for page in pages for one in by_page[page]]
+    fill_lists(build, lists)
+    pages = {page: with_lists(source, by_page[page]) for page, source in pages.items()}
+
+    found = {f"man/{page}.scd": source for page, source in pages.items()}
     for page in pages:
         notice = NOTICE.format(f"man/{page}.scd")
         found[f"docs/reference/man/{page}.md"] = notice + page_as_markdown(pages, page)
+    for file, title, introduction, start in SUBJECTS:
+        own = [one for one in lists if one.command.startswith(start)]
+        lists = [one for one in lists if one not in own]
+        text = "\n\n".join([f"# {title}", introduction, *sections_of(pages, own)])
+        found[f"docs/reference/{file}.md"] = NOTICE.format("the code and man/") + f"{text}\n"
     return found
 
 

@@ -50,35 +50,44 @@ PARAMETERS_OF(bond_fields){
 	OF_BOND(" in mode $",
 		REC_ENUM(struct bond_options, mode, "mode", REC_OPTIONAL, enum bond_mode,
 			bond_mode_names,
-			"how the members share the traffic; the class or the claim must set it")),
+			"How the members share the traffic. There is no default: the class or the claim must "
+			"set it.")),
 	OF_BOND("carrier checked every $ ms",
 		REC_STR(struct bond_options, miimon, "miimon", REC_NUMERIC, 0, check_miimon,
-			"milliseconds between checks of the members' carrier; default 100")),
+			"The milliseconds between two checks of the members' links, 10 to 10000. The default "
+			"is 100.")),
 	OF_BOND("member used $ ms after it is up",
 		REC_INT(struct bond_options, up_delay_ms, "updelay", REC_OPTIONAL, 0,
 			MAX_DELAY_MS,
-			"milliseconds until a member is used that has a carrier again")),
+			"The milliseconds until a member that has a carrier again is used, a multiple of "
+			"`miimon`. The default is 0.")),
 	OF_BOND("member given up $ ms after it is down",
 		REC_INT(struct bond_options, down_delay_ms, "downdelay", REC_OPTIONAL, 0,
 			MAX_DELAY_MS,
-			"milliseconds until a member without a carrier is not used")),
+			"The milliseconds until a member without a carrier is no longer used, a multiple of "
+			"`miimon`. The default is 0.")),
 	OF_BOND("failOverMac $",
 		REC_INT(struct bond_options, fail_over_mac, "failOverMac", REC_OPTIONAL, 0,
 			BOND_MAC_FOLLOWS,
-			"0: one MAC address for all; 1: that of the active member; 2: it moves to that member")),
+			"For `active-backup`. With 0, all members get the bond's MAC address. With 1, the "
+			"bond takes that of the active member. With 2, the active member gets the bond's. The "
+			"default is 1 if a member is a VF and `interface.hardwareAddr` is not set, otherwise "
+			"0.")),
 	OF_BOND("member chosen by $",
 		REC_ENUM(struct bond_options, hash, "xmitHashPolicy", REC_OPTIONAL,
 			enum bond_hash, hash_names,
-			"which headers choose the member; default layer2")),
-	OF_BOND("$ LACP", REC_ENUM(struct bond_options, lacp_rate, "lacpRate", REC_OPTIONAL,
-				  enum bond_lacp_rate, lacp_rate_names,
-				  "how often the switch is to send LACP; default slow")),
+			"The headers that choose the member. The default is `layer2`.")),
+	OF_BOND("$ LACP",
+		REC_ENUM(struct bond_options, lacp_rate, "lacpRate", REC_OPTIONAL,
+			enum bond_lacp_rate, lacp_rate_names,
+			"For `802.3ad`: how often the switch is asked to send LACP. The default is `slow`.")),
 	OF_BOND("allSlavesActive $",
 		REC_INT(struct bond_options, all_active, "allSlavesActive", REC_OPTIONAL, 0, 1,
-			"1: accept what inactive members receive")),
+			"With 1, frames that arrive on inactive members are delivered, too. The default is 0.")),
 	OF_BOND("tlbDynamicLb $",
 		REC_INT(struct bond_options, dynamic_lb, "tlbDynamicLb", REC_OPTIONAL, 0, 1,
-			"0: balance-tlb chooses the member by hash, not by load")),
+			"For `balance-tlb`. With 1, the default, flows are distributed by load, and with 0 by "
+			"their hash.")),
 };
 REC_DESC(rec_bond_options, struct bond_options, "bond", bond_fields, NULL,
 	"a bond of devices of the claim");

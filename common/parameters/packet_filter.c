@@ -19,10 +19,10 @@ const char *const transport_names[] = {[TRANSPORT_TCP] = "TCP",
 
 PARTS_OF(block_fields){
 	PARAMETER_PART(" $", REC_STR(struct ip_block, cidr, "cidr", REC_REQUIRED, 0,
-				     check_ip_subnet, "subnet, like 192.168.1.0/24")),
+				     check_ip_subnet, "A subnet, like `192.168.1.0/24`.")),
 	PARAMETER_PART(" except $",
 		REC_STRLIST(struct ip_block, except, "except", REC_OPTIONAL, MAX_PACKET_ENTRIES,
-			check_ip_subnet, "smaller subnets in it that are left out")),
+			check_ip_subnet, "Smaller subnets in `cidr` that are left out.")),
 };
 
 static int check_block(const void *rec, struct err *err)
@@ -44,8 +44,10 @@ static REC_DESC(rec_block, struct ip_block, "an ipBlock", block_fields, check_bl
 	"a subnet with exceptions");
 
 PARTS_OF(peer_fields){
-	PARAMETER_PART(NULL, REC_SUB(struct packet_peer, block, "ipBlock", REC_OPTIONAL,
-				     struct ip_block, &rec_block, "their addresses; required")),
+	PARAMETER_PART(
+		NULL, REC_SUB(struct packet_peer, block, "ipBlock", REC_OPTIONAL,
+			      struct ip_block, &rec_block,
+			      "The addresses of the peer. Each peer must have this field.")),
 };
 
 static int check_peer(const void *rec, struct err *err)
@@ -64,11 +66,14 @@ PARTS_OF(port_fields){
 	PARAMETER_PART(" $",
 		REC_ENUM(struct packet_port, protocol, "protocol", REC_OPTIONAL, enum transport,
 			transport_names,
-			"default TCP. Discovery: the UDP answers to a multicast or broadcast")),
-	PARAMETER_PART(" port $", REC_INT(struct packet_port, first, "port", REC_OPTIONAL, 1,
-					  UINT16_MAX, "a number; unset: all ports")),
-	PARAMETER_PART(" to $", REC_INT(struct packet_port, last, "endPort", REC_OPTIONAL, 1,
-					UINT16_MAX, "the last of a range that begins at port")),
+			"The protocol, by default `TCP`. `ICMP`, `VRRP` and `Discovery` take no port. "
+			"`Discovery` is the UDP answers to a multicast or broadcast.")),
+	PARAMETER_PART(
+		" port $", REC_INT(struct packet_port, first, "port", REC_OPTIONAL, 1,
+				   UINT16_MAX, "The number of the port, by default any port.")),
+	PARAMETER_PART(" to $",
+		REC_INT(struct packet_port, last, "endPort", REC_OPTIONAL, 1, UINT16_MAX,
+			"The last port of a range that begins at `port`. By default there is no range.")),
 };
 
 static int check_port(const void *rec, struct err *err)
@@ -97,15 +102,18 @@ static REC_DESC(rec_port, struct packet_port, "a port", port_fields, check_port,
 		" " name, REC_RECS(struct packet_rule, peers, name, REC_OPTIONAL,              \
 				  MAX_PACKET_ENTRIES, struct packet_peer, &rec_peer, doc))
 #define PORTS                                                                                  \
-	PARAMETER_PART(NULL, REC_RECS(struct packet_rule, ports, "ports", REC_OPTIONAL,        \
-				     MAX_PACKET_ENTRIES, struct packet_port, &rec_port,        \
-				     "destination ports; unset: all ports and protocols"))
+	PARAMETER_PART(NULL,                                                                   \
+		REC_RECS(struct packet_rule, ports, "ports", REC_OPTIONAL, MAX_PACKET_ENTRIES, \
+			struct packet_port, &rec_port,                                         \
+			"The destination ports that the rule allows, by default all ports and protocols."))
 
-PARTS_OF(ingress_fields){PEERS("from", "sources; unset: all"), PORTS};
+PARTS_OF(ingress_fields){
+	PEERS("from", "The sources that the rule allows, by default all."), PORTS};
 REC_DESC(rec_ingress_rule, struct packet_rule, "a rule of ingress", ingress_fields, NULL,
 	"connections that the pod accepts");
 
-PARTS_OF(egress_fields){PEERS("to", "destinations; unset: all"), PORTS};
+PARTS_OF(egress_fields){
+	PEERS("to", "The destinations that the rule allows, by default all."), PORTS};
 REC_DESC(rec_egress_rule, struct packet_rule, "a rule of egress", egress_fields, NULL,
 	"connections that the pod may open");
 

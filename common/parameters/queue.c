@@ -35,10 +35,11 @@ static int check_port(const char *text, struct err *err)
 PARTS_OF(endpoint_fields){
 	PARAMETER_PART("steering of port $",
 		REC_STR(struct pod_endpoint, port, "port", REC_REQUIRED | REC_NUMERIC, 0,
-			check_port, "a number, or the name of a container's port")),
-	PARAMETER_PART(" of $", REC_ENUM(struct pod_endpoint, protocol, "protocol",
-					REC_OPTIONAL, enum port_protocol, port_protocol_names,
-					"default: that of the container's port, or TCP")),
+			check_port, "A number, or the name of a container's port.")),
+	PARAMETER_PART(" of $",
+		REC_ENUM(struct pod_endpoint, protocol, "protocol", REC_OPTIONAL,
+			enum port_protocol, port_protocol_names,
+			"The protocol of the port. The default is that of the container's port, or `TCP`.")),
 };
 static REC_DESC(rec_endpoint, struct pod_endpoint, "podEndpoint", endpoint_fields, NULL,
 	"a port of the pod");
@@ -46,19 +47,21 @@ static REC_DESC(rec_endpoint, struct pod_endpoint, "podEndpoint", endpoint_field
 PARAMETERS_OF(queue_fields){
 	OF_QUEUE("a netkit device that leases the queue",
 		REC_BOOL(struct queue_options, netkit, "netkit", REC_OPTIONAL,
-			"the pod gets a netkit device for the queue, named " NETKIT_DEFAULT_NAME
-			" or podIfName, and starts only with the lease")),
+			"With `true`, the pod gets a netkit device that leases the queue, named `rxq0` or "
+			"`podIfName`, and does not start without the lease. The default is `false`.")),
 	OF_QUEUE(NULL,
 		REC_SUB(struct queue_options, endpoint, "podEndpoint", REC_OPTIONAL,
 			struct pod_endpoint, &rec_endpoint,
-			"packets to this port of the pod's addresses arrive on the queue")),
+			"Steers the packets for one port of the pod's addresses to the queue.")),
 	OF_QUEUE("steering of all the pod's traffic",
 		REC_BOOL(struct queue_options, all_traffic, "allTraffic", REC_OPTIONAL,
-			"all packets to the pod's addresses arrive on the queue")),
+			"With `true`, all packets to the pod's addresses are steered to the queue, instead of "
+			"those for `podEndpoint`. The default is `false`.")),
 	OF_QUEUE("only with zero-copy receive",
 		REC_BOOL(struct queue_options, require_zero_copy, "requireZeroCopy",
 			REC_OPTIONAL,
-			"the pod starts only if io_uring can receive on the queue without a copy")),
+			"With `true`, the pod starts only if the node has all that zero-copy receive of "
+			"io_uring needs. The default is `false`.")),
 };
 REC_DESC(rec_queue_options, struct queue_options, "rxQueue", queue_fields, NULL,
 	"what a receive queue gets");

@@ -7,32 +7,43 @@ PARTS_OF(route_fields){
 	PARAMETER_PART("route $",
 		REC_IP(struct route_option, destination, "destination", REC_REQUIRED,
 			MAX_ADDRESS_TEXT, check_ip_destination,
-			"subnet, or \"default\", whose family is that of the gateway")),
-	PARAMETER_PART(" via $", REC_IP(struct route_option, gateway, "gateway", REC_OPTIONAL,
-					 MAX_ADDRESS_TEXT, check_ip_address, "next hop")),
+			"A subnet, or `default`, which has the family of the gateway.")),
+	PARAMETER_PART(" via $",
+		REC_IP(struct route_option, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+			check_ip_address,
+			"The address of the next hop. By default the destination is on the link, but the route of a "
+			"network or address pool uses the gateway of its range.")),
 	PARAMETER_PART(" by the network's router",
 		REC_BOOL(struct route_option, via_router, "viaRouter", REC_OPTIONAL,
-			"the next hop is the router of the DHCP lease, range or IPAM plugin; gateway is used only if there is none")),
+			"With `true`, the next hop is the `gateway` of the interface's range, or the router "
+			"of its DHCP lease or IPAM plugin. The default is `false`.")),
 	PARAMETER_PART(" from $",
 		REC_IP(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
-			check_ip_address, "preferred source address")),
+			check_ip_address,
+			"The source address that is preferred for packets by this route. By default the "
+			"kernel chooses it.")),
 	PARAMETER_PART(" with scope $",
 		REC_INT(struct route_option, scope, "scope", REC_OPTIONAL, 0, 254,
-			"of IPv4, by its number: 0 global, 253 link, 254 host")),
+			"The scope of an IPv4 route, by its number: 0 global, 253 link, 254 host. A route "
+			"with a gateway has scope 0. For other routes the default is 253.")),
 	PARAMETER_PART(" in table $",
 		REC_INT(struct route_option, table, "table", REC_OPTIONAL, 0, UINT32_MAX,
-			"0: the main table, or that of the interface's VRF")),
-	PARAMETER_PART(
-		" with metric $", REC_INT(struct route_option, metric, "metric", REC_OPTIONAL,
-					  0, UINT32_MAX, "the lowest one is used")),
-	PARAMETER_PART(" with MTU $", REC_INT(struct route_option, mtu, "mtu", REC_OPTIONAL,
-					      MTU_MIN, MTU_MAX, "of the path")),
-	PARAMETER_PART(
-		" with MSS $", REC_INT(struct route_option, adv_mss, "advMSS", REC_OPTIONAL, 1,
-				       MTU_MAX, "TCP segment size to announce")),
-	PARAMETER_PART(
-		" on the link", REC_BOOL(struct route_option, on_link, "onLink", REC_OPTIONAL,
-					"the gateway is on the link even if no subnet has it")),
+			"The routing table. 0, the default, is the main table, or that of the interface's "
+			"VRF.")),
+	PARAMETER_PART(" with metric $",
+		REC_INT(struct route_option, metric, "metric", REC_OPTIONAL, 0, UINT32_MAX,
+			"Of several routes to one destination, the route with the lowest metric is used. The "
+			"default is the kernel's: 0, or 1024 in IPv6.")),
+	PARAMETER_PART(" with MTU $",
+		REC_INT(struct route_option, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
+			"The MTU of the path, by default that of the interface.")),
+	PARAMETER_PART(" with MSS $",
+		REC_INT(struct route_option, adv_mss, "advMSS", REC_OPTIONAL, 1, MTU_MAX,
+			"The size of TCP segments to announce. By default it follows from the MTU.")),
+	PARAMETER_PART(" on the link",
+		REC_BOOL(struct route_option, on_link, "onLink", REC_OPTIONAL,
+			"With `true`, the gateway is on the link, even if it is in no subnet of the "
+			"interface. The default is `false`.")),
 };
 
 static int check_route(const void *rec, struct err *err)
@@ -72,24 +83,32 @@ bool route_is_ipv6(const struct route_option *route)
 }
 
 PARTS_OF(rule_fields){
-	PARAMETER_PART(
-		" $", REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
-			      "0 or unset: the next free one before the main table's")),
-	PARAMETER_PART(" from $", REC_IP(struct rule_option, source, "source", REC_OPTIONAL,
-					  MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
-	PARAMETER_PART(
-		" to $", REC_IP(struct rule_option, destination, "destination", REC_OPTIONAL,
-				 MAX_ADDRESS_TEXT, check_ip_subnet, "subnet")),
-	PARAMETER_PART(" with mark $", REC_INT(struct rule_option, mark, "mark", REC_OPTIONAL,
-					       0, UINT32_MAX, "firewall mark")),
-	PARAMETER_PART(" and mask $", REC_INT(struct rule_option, mask, "mask", REC_OPTIONAL, 0,
-					      UINT32_MAX, "of the mark")),
+	PARAMETER_PART(" $",
+		REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
+			"Rules with a lower number come first. With 0, the default, the rule has the next "
+			"free priority before the rule of the main table.")),
+	PARAMETER_PART(" from $",
+		REC_IP(struct rule_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
+			check_ip_subnet,
+			"The rule applies only to packets from this subnet, by default from any.")),
+	PARAMETER_PART(" to $",
+		REC_IP(struct rule_option, destination, "destination", REC_OPTIONAL,
+			MAX_ADDRESS_TEXT, check_ip_subnet,
+			"The rule applies only to packets to this subnet, by default to any. It must have the "
+			"family of `source`.")),
+	PARAMETER_PART(" with mark $",
+		REC_INT(struct rule_option, mark, "mark", REC_OPTIONAL, 0, UINT32_MAX,
+			"The rule applies only to packets with this firewall mark, by default with any.")),
+	PARAMETER_PART(" and mask $",
+		REC_INT(struct rule_option, mask, "mask", REC_OPTIONAL, 0, UINT32_MAX,
+			"The bits of the mark that are compared, by default all.")),
 	PARAMETER_PART(" for what comes in here",
 		REC_BOOL(struct rule_option, incoming, "incoming", REC_OPTIONAL,
-			"only what comes in by the interface")),
+			"With `true`, the rule applies only to packets that come in by the interface. The "
+			"default is `false`.")),
 	PARAMETER_PART(" uses table $",
 		REC_INT(struct rule_option, table, "table", REC_OPTIONAL, 0, UINT32_MAX,
-			"where to look; 0 or unset: the main table")),
+			"The routing table to use. 0, the default, is the main table.")),
 };
 
 static int check_rule(const void *rec, struct err *err)
@@ -111,12 +130,14 @@ REC_DESC(rec_rule_option, struct rule_option, "a rule", rule_fields, check_rule,
 PARTS_OF(neighbor_fields){
 	PARAMETER_PART("neighbor $",
 		REC_IP(struct neighbor_option, destination, "destination", REC_REQUIRED,
-			MAX_ADDRESS_TEXT, check_ip_address, "IP address")),
-	PARAMETER_PART(" at $", REC_STR(struct neighbor_option, mac, "hardwareAddr", REC_MAC, 0,
-					check_mac, "its MAC address")),
+			MAX_ADDRESS_TEXT, check_ip_address, "The IP address of the neighbor.")),
+	PARAMETER_PART(" at $",
+		REC_STR(struct neighbor_option, mac, "hardwareAddr", REC_MAC, 0, check_mac,
+			"The MAC address of the neighbor. There is no default.")),
 	PARAMETER_PART(" answered for by the interface",
 		REC_BOOL(struct neighbor_option, proxy, "proxy", REC_OPTIONAL,
-			"answer for this address on the interface")),
+			"Instead of a MAC address: with `true`, the interface answers for this IP address. "
+			"The default is `false`.")),
 };
 
 static int check_neighbor(const void *rec, struct err *err)

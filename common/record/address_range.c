@@ -83,17 +83,21 @@ static int check_range(const void *rec, struct err *err)
 
 RECORD(rec_address_range, struct address_range, "a range", check_range, "a part of a subnet",
 	REC_IP(struct address_range, subnet, "subnet", REC_REQUIRED, MAX_ADDRESS,
-		check_ip_subnet, "the subnet, such as 10.20.0.0/24"),
+		check_ip_subnet, "The subnet, such as `10.20.0.0/24`."),
 	REC_IP(struct address_range, first, "rangeStart", REC_OPTIONAL, MAX_ADDRESS,
-		check_ip_address, "first address for pods; unset: the subnet's first"),
+		check_ip_address,
+		"The first address for pods. By default the range begins with the subnet."),
 	REC_IP(struct address_range, last, "rangeEnd", REC_OPTIONAL, MAX_ADDRESS,
-		check_ip_address, "last address for pods; unset: the subnet's last"),
+		check_ip_address,
+		"The last address for pods. By default the range ends with the subnet."),
 	REC_IP(struct address_range, gateway, "gateway", REC_OPTIONAL, MAX_ADDRESS,
 		check_ip_address,
-		"address of the router, which no pod gets; in IPv6 it may be link-local"),
+		"The address of the router, which no pod gets. In IPv6 it may be link-local. The default is "
+		"the gateway of another range of the subnet."),
 	REC_STR(struct address_range, stateful_set, "statefulSet", REC_OPTIONAL, 0,
 		check_stateful_set,
-		"NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node, and no other pod gets one"));
+		"Reserves the range for the StatefulSet `NAMESPACE/NAME`. On any node, pod `NAME-N` gets the "
+		"first address plus N. By default the range is for all pods."));
 
 struct ip_set address_range_set(const struct address_range *r)
 {

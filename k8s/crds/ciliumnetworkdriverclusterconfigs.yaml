@@ -337,8 +337,8 @@ spec:
                 type: object
                 properties:
                   addressPools:
-                    description: IP addresses for pods. A claim names a pool in interface.addressPool, and gets
-                      an address of each of its families.
+                    description: The sources of IP addresses for pods. A claim names an address pool in `interface.addressPool`,
+                      and gets an address of each of its families.
                     type: array
                     items:
                       type: object
@@ -346,50 +346,51 @@ spec:
                       - name
                       properties:
                         addressSpace:
-                          description: 'A name for a separate network: it may use the same addresses as networks
-                            with another name or with none.'
+                          description: A name for a separate network, which may give out the same addresses as networks
+                            with another name or with none. By default all are in one space.
                           type: string
                         addressesPerNode:
-                          description: 'Addresses of each family for a node when the operator divides the ranges;
-                            unset: as many as it needs.'
+                          description: How many addresses of each family the operator gives each node from the ranges.
+                            By default a node's part grows with its use.
                           type: integer
                           minimum: 1
                           maximum: 65536
                         conflictDetection:
-                          description: 'Whether other hosts are asked for an address before a pod gets it; unset:
-                            with DHCP, or if it is in a subnet of the node.'
+                          description: Whether netclaim asks other hosts for an address before a pod gets it. By
+                            default it asks for addresses from DHCP, and for addresses in a subnet of the node.
                           type: boolean
                         dhcp:
-                          description: 'Instead of ranges: {}, for a DHCP server in the device''s network. The node
-                            must run ipam-dhcp.'
+                          description: 'Instead of `ranges`: addresses come from a DHCP server in the device''s
+                            network. The object may be empty. The node must run netclaim-ipam-dhcp(8).'
                           type: object
                           properties:
                             clientID:
-                              description: 'The client identifier: by default duid, as in RFC 4361; mac: the MAC
-                                address alone.'
+                              description: 'The client identifier: `duid` as in RFC 4361, the default, or `mac`
+                                for the MAC address alone.'
                               type: string
                               enum:
                               - duid
                               - mac
                             hostName:
-                              description: 'Instead of sendHostName: which host name is sent. Leases are kept as
-                                with sendHostName.'
+                              description: 'Instead of `sendHostName`: the host name that the server gets. It is
+                                the pod''s name with `pod`, and `POD-NAMESPACE` with `podAndNamespace`. Leases are
+                                kept as with `sendHostName`. By default no name is sent.'
                               type: string
                               enum:
                               - pod
                               - podAndNamespace
                               - none
                             sendHostName:
-                              description: Send the pod's name as its host name, and keep the lease of a StatefulSet's
-                                pod with a fixed MAC address for its successor.
+                              description: With `true`, the server gets the pod's name, and the lease of a StatefulSet's
+                                pod with a fixed MAC address is kept for its successor. The default is `false`.
                               type: boolean
                         discovery:
-                          description: Pods whose claims ask for no routes send IPv4 multicasts and broadcasts by
-                            this interface, as for mDNS, SSDP and Wake-on-LAN; default false.
+                          description: With `true`, an interface with an IPv4 address also gets routes to 224.0.0.0/4
+                            and 255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`.
                           type: boolean
                         ipam:
-                          description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
-                            of CNI. The node must run ipam-cni.'
+                          description: 'Instead of ranges: the object `ipam` of a CNI network configuration, with
+                            the `type` of an IPAM plugin and the plugin''s settings. The node must run netclaim-ipam-cni(8).'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                           required:
@@ -400,16 +401,16 @@ spec:
                               type: string
                               pattern: ^[A-Za-z0-9_-][A-Za-z0-9._-]*$
                         name:
-                          description: Unique name, at most 64 characters without a slash.
+                          description: 'The unique name of the address pool: at most 64 characters, without a slash.'
                           type: string
                           pattern: ^[^/]+$
                         nodeLocal:
-                          description: Each node has a network of its own, so the operator gives all nodes the same
-                            ranges.
+                          description: 'With `true`, each node has a network of its own: the operator does not divide
+                            the ranges, and an overlap is not reported. The default is `false`.'
                           type: boolean
                         ranges:
-                          description: Parts of subnets. A pod gets one address of each family, from the first range
-                            with a free one.
+                          description: The parts of subnets from which pods get addresses. A pod gets one address
+                            of each family, from the first range with a free address.
                           type: array
                           items:
                             type: object
@@ -417,27 +418,29 @@ spec:
                             - subnet
                             properties:
                               gateway:
-                                description: Address of the router, which no pod gets; in IPv6 it may be link-local.
+                                description: The address of the router, which no pod gets. In IPv6 it may be link-local.
+                                  The default is the gateway of another range of the subnet.
                                 type: string
                               rangeEnd:
-                                description: 'Last address for pods; unset: the subnet''s last.'
+                                description: The last address for pods. By default the range ends with the subnet.
                                 type: string
                               rangeStart:
-                                description: 'First address for pods; unset: the subnet''s first.'
+                                description: The first address for pods. By default the range begins with the subnet.
                                 type: string
                               statefulSet:
-                                description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
-                                  and no other pod gets one.'
+                                description: Reserves the range for the StatefulSet `NAMESPACE/NAME`. On any node,
+                                  pod `NAME-N` gets the first address plus N. By default the range is for all pods.
                                 type: string
                               subnet:
-                                description: The subnet, such as 10.20.0.0/24.
+                                description: The subnet, such as `10.20.0.0/24`.
                                 type: string
                         reconcilerDisabled:
-                          description: 'Required for the plugin whereabouts: its reconciler, which would give away
-                            the addresses of running pods, does not run.'
+                          description: Confirms that the reconciler of whereabouts does not run in the cluster.
+                            With `false`, the default, that plugin gives no address, because the reconciler would
+                            free the addresses of running pods.
                           type: boolean
                         routes:
-                          description: Routes for pods whose claims ask for no routes.
+                          description: The routes of pods whose claims have no `routes` of their own.
                           type: array
                           items:
                             type: object
@@ -445,39 +448,46 @@ spec:
                             - destination
                             properties:
                               advMSS:
-                                description: TCP segment size to announce.
+                                description: The size of TCP segments to announce. By default it follows from the
+                                  MTU.
                                 type: integer
                               destination:
-                                description: Subnet, or "default", whose family is that of the gateway.
+                                description: A subnet, or `default`, which has the family of the gateway.
                                 type: string
                               gateway:
-                                description: Next hop.
+                                description: The address of the next hop. By default the destination is on the link,
+                                  but the route of a network or address pool uses the gateway of its range.
                                 type: string
                               metric:
-                                description: The route with the lowest metric is used.
+                                description: 'Of several routes to one destination, the route with the lowest metric
+                                  is used. The default is the kernel''s: 0, or 1024 in IPv6.'
                                 type: integer
                               mtu:
-                                description: MTU of the path.
+                                description: The MTU of the path, by default that of the interface.
                                 type: integer
                               onLink:
-                                description: The gateway is on the link even if no subnet has it.
+                                description: With `true`, the gateway is on the link, even if it is in no subnet
+                                  of the interface. The default is `false`.
                                 type: boolean
                               scope:
-                                description: 'Scope of an IPv4 route by its number: 0 global, 253 link, 254 host.'
+                                description: 'The scope of an IPv4 route, by its number: 0 global, 253 link, 254
+                                  host. A route with a gateway has scope 0. For other routes the default is 253.'
                                 type: integer
                               source:
-                                description: Preferred source address.
+                                description: The source address that is preferred for packets by this route. By
+                                  default the kernel chooses it.
                                 type: string
                               table:
-                                description: Routing table; 0 is the main table, or that of the interface's VRF.
+                                description: The routing table. 0, the default, is the main table, or that of the
+                                  interface's VRF.
                                 type: integer
                               viaRouter:
-                                description: The next hop is the router of the DHCP lease, range or IPAM plugin;
-                                  gateway is used only if there is none.
+                                description: With `true`, the next hop is the `gateway` of the interface's range,
+                                  or the router of its DHCP lease or IPAM plugin. The default is `false`.
                                 type: boolean
                         subnets:
-                          description: 'Set by the operator: the subnets and their gateways, if the node''s part
-                            does not show them all.'
+                          description: 'Set by the operator in a NodeConfig: the subnets and gateways of the whole
+                            address pool. The node gives out no address from them.'
                           type: array
                           items:
                             type: object
@@ -485,42 +495,45 @@ spec:
                             - subnet
                             properties:
                               gateway:
-                                description: Address of the router, which no pod gets; in IPv6 it may be link-local.
+                                description: The address of the router, which no pod gets. In IPv6 it may be link-local.
+                                  The default is the gateway of another range of the subnet.
                                 type: string
                               rangeEnd:
-                                description: 'Last address for pods; unset: the subnet''s last.'
+                                description: The last address for pods. By default the range ends with the subnet.
                                 type: string
                               rangeStart:
-                                description: 'First address for pods; unset: the subnet''s first.'
+                                description: The first address for pods. By default the range begins with the subnet.
                                 type: string
                               statefulSet:
-                                description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
-                                  and no other pod gets one.'
+                                description: Reserves the range for the StatefulSet `NAMESPACE/NAME`. On any node,
+                                  pod `NAME-N` gets the first address plus N. By default the range is for all pods.
                                 type: string
                               subnet:
-                                description: The subnet, such as 10.20.0.0/24.
+                                description: The subnet, such as `10.20.0.0/24`.
                                 type: string
                         withoutPart:
-                          description: 'Set by the operator: subnets of which it has no part for this node.'
+                          description: 'Set by the operator in a NodeConfig: the subnets in which the operator has
+                            no address left for the node.'
                           type: array
                           items:
                             type: string
                     x-kubernetes-list-type: atomic
                   clusterID:
-                    description: 'Name from which interface.stableMAC derives addresses; default: the UID of the
-                      cluster''s system namespace, or on a host its name.'
+                    description: A DNS name from which `interface.stableMAC` derives MAC addresses. It must be the
+                      same on all nodes, and differ between clusters in one network. The default is the UID of the
+                      cluster's system namespace, or on a host the host's name.
                     type: string
                   clusterSubnets:
-                    description: Subnets of the cluster's pods and Services, which pods keep reaching by their own
-                      interface.
+                    description: The subnets of the cluster's pods and Services. A pod reaches these subnets through
+                      eth0, even if a route of a claim covers them.
                     type: array
                     items:
                       type: string
                     x-kubernetes-list-type: atomic
                     maxItems: 32
                   deviceAttributes:
-                    description: Attributes for selectors and constraints, such as a rail. An entry overrides earlier
-                      ones, and the pool.
+                    description: Further attributes of devices for selectors and constraints, such as a rail. The
+                      values of an entry replace those of the pool and of earlier entries.
                     type: array
                     items:
                       type: object
@@ -529,91 +542,95 @@ spec:
                       - filter
                       properties:
                         attributes:
-                          description: At most 16 names, each with a text, a whole number or a boolean.
+                          description: Up to 16 names, each with a text, a whole number or a boolean.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         filter:
-                          description: Selects the devices, as the filter of a pool does.
+                          description: The devices that get the attributes, selected as by the filter of a pool.
                           type: object
                           properties:
                             deviceIDs:
-                              description: PCI device IDs, like 0x1018.
+                              description: PCI device IDs, like `0x1018`. Dummy interfaces never match.
                               type: array
                               items:
                                 type: string
                             deviceManagers:
-                              description: 'Kinds of devices: dummy, sr-iov, rxQueue, macvlan.'
+                              description: 'Types of managers: `dummy`, `sr-iov`, `rxQueue` or `macvlan`.'
                               type: array
                               items:
                                 type: string
                             drivers:
-                              description: Kernel drivers, like mlx5_core or vfio-pci.
+                              description: Kernel drivers, like `mlx5_core` or `vfio-pci`. Dummy interfaces never
+                                match.
                               type: array
                               items:
                                 type: string
                             groups:
-                              description: Groups of macvlan, ipvlan and VLAN interfaces; other devices never match.
+                              description: Values of `group` in the entries of the manager macvlan. Other devices
+                                never match.
                               type: array
                               items:
                                 type: string
                             ifNames:
-                              description: Names of interfaces on the host, or patterns; of functions also alternative
-                                names, of whole adapters MAC addresses.
+                              description: Names of interfaces on the host, or patterns. VFs also match by their
+                                alternative names, and whole NICs by their MAC addresses.
                               type: array
                               items:
                                 type: string
                             parentIfNames:
-                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored
-                                for VFs; other devices never match.
+                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. The list
+                                is ignored for VFs and whole NICs. Other devices never match.
                               type: array
                               items:
                                 type: string
                             pciAddrs:
-                              description: PCI addresses, like 0000:03:00.1, or patterns.
+                              description: PCI addresses, like `0000:03:00.1`, or patterns. Dummy interfaces never
+                                match.
                               type: array
                               items:
                                 type: string
                             pfNames:
-                              description: Names, MAC addresses or patterns of physical functions, for all their
-                                VFs, or as pf0#0-3,7 for some. Ignored for dummies.
+                              description: Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7`
+                                selects some of the VFs of pf0. The list is ignored for dummy interfaces.
                               type: array
                               items:
                                 type: string
                             vendorIDs:
-                              description: PCI vendor IDs, like 0x15b3.
+                              description: PCI vendor IDs, like `0x15b3`. Dummy interfaces never match.
                               type: array
                               items:
                                 type: string
                     x-kubernetes-list-type: atomic
                   deviceManagerConfigs:
-                    description: A section for each kind of device, which is managed if its section is enabled.
+                    description: 'One section for each device manager. A manager is used if its section has `enabled:
+                      true`.'
                     type: object
                     properties:
                       dummy:
-                        description: Dummy interfaces, which are created on demand and need no hardware.
+                        description: Dummy interfaces, which are created on demand and need no hardware; see netclaim-dmgr-dummy(8).
                         type: object
                         properties:
                           count:
-                            description: Number of interfaces to offer, named dummy0, dummy1 and so on; default
-                              0.
+                            description: The number of interfaces to offer, named dummy0, dummy1 and so on. The
+                              default is 0.
                             type: integer
                             minimum: 0
                             default: 0
                           enabled:
-                            description: Whether they are offered; default false.
+                            description: Whether the manager is used. The default is `false`.
                             type: boolean
                             default: false
                       macvlan:
-                        description: Macvlan, ipvlan and VLAN children of interfaces of the host, and ports of its
-                          bridges.
+                        description: The macvlan, ipvlan and VLAN interfaces on interfaces of the host, and the
+                          ports of its bridges.
                         type: object
                         properties:
                           enabled:
-                            description: Whether children are offered; default false.
+                            description: Whether the manager is used. The default is `false`.
                             type: boolean
                             default: false
                           ifaces:
-                            description: The parents of the children.
+                            description: The parent interfaces, and the children that are offered on each.
                             type: array
                             items:
                               type: object
@@ -621,25 +638,28 @@ spec:
                               - parentIfName
                               properties:
                                 bandwidth:
-                                  description: 'Bits per second that the shares may book, like 10G; default: the
-                                    link''s speed.'
+                                  description: 'For a shared entry: the bits per second that claims can book in
+                                    total, such as `10G`. The default is the link speed of the parent''s adapter.'
                                   type: string
                                 count:
-                                  description: Number of children that pods can have at a time; default 0.
+                                  description: How many children pods can have at the same time. The default is
+                                    0.
                                   type: integer
                                   minimum: 0
                                   maximum: 4096
                                   default: 0
                                 group:
-                                  description: Names the devices GROUP-N, and a pool selects them by it; a DNS label
-                                    of at most 40 characters.
+                                  description: A DNS label of at most 40 characters. The entry's devices are named
+                                    `GROUP-N`, and a pool's filter selects them with its list `groups`. By default
+                                    the entry has no group.
                                   type: string
                                 hostAccess:
-                                  description: The node reaches its macvlan children by their addresses; default
-                                    false.
+                                  description: With `true`, the node can reach the macvlan children at their IP
+                                    addresses. The default is `false`.
                                   type: boolean
                                 mode:
-                                  description: Mode of macvlan or ipvlan; default bridge or l2.
+                                  description: 'For macvlan: `bridge`, the default, `private`, `vepa`, `source`
+                                    or `passthru`. For ipvlan: `l2`, the default, `l3` or `l3s`. See ip-link(8).'
                                   type: string
                                   enum:
                                   - private
@@ -651,21 +671,25 @@ spec:
                                   - l3
                                   - l3s
                                 parentIfName:
-                                  description: Name of the parent on the host; with group also a pattern, a MAC
-                                    address, or @default for the interface of the default route.
+                                  description: The name or an alternative name of the parent. If the entry has a
+                                    `group`, the value can also be a pattern, a MAC address, or `@default` for the
+                                    interface of the default route.
                                   type: string
                                 shared:
-                                  description: Offer one device that count claims can share; default false.
+                                  description: With `true`, the entry offers a single device, such as `eth0-shared`,
+                                    that up to `count` claims can use at the same time. The default is `false`.
                                   type: boolean
                                 sourceMACs:
-                                  description: Senders that a child in mode source receives from.
+                                  description: 'For the mode `source`: the MAC addresses of the only senders from
+                                    which a child receives frames.'
                                   type: array
                                   items:
                                     type: string
                                   maxItems: 64
                                 type:
-                                  description: 'Kind of children, where bridge is a veth on a parent that is a bridge;
-                                    default: the claim''s, or macvlan.'
+                                  description: The kind of the children, where `bridge` is a veth on a parent that
+                                    is a bridge. If the entry has neither `type` nor `mode`, each claim chooses
+                                    `macvlan`, `ipvlan` or `vlan`, and the default is `macvlan`.
                                   type: string
                                   enum:
                                   - macvlan
@@ -673,21 +697,22 @@ spec:
                                   - vlan
                                   - bridge
                                 vlan:
-                                  description: VLAN of the parent that the children are in; with the type vlan there
-                                    is one child.
+                                  description: The VLAN of the children, by default none. With the type `vlan` there
+                                    is only one child.
                                   type: integer
                             x-kubernetes-list-type: atomic
                             maxItems: 256
                       rxQueue:
-                        description: Receive queues of network adapters, each of which is leased to one pod.
+                        description: Receive queues of network adapters, each of which is leased to one pod; see
+                          netclaim-dmgr-rxqueue(8).
                         type: object
                         properties:
                           enabled:
-                            description: Whether queues are offered; default false.
+                            description: Whether the manager is used. The default is `false`.
                             type: boolean
                             default: false
                           ifaces:
-                            description: The adapters whose queues are offered, one device for each.
+                            description: The adapters whose queues are offered, with one device for each adapter.
                             type: array
                             items:
                               type: object
@@ -695,39 +720,39 @@ spec:
                               - ifName
                               properties:
                                 count:
-                                  description: Receive queues to reserve for pods, the highest first; at least one
-                                    more must be active. Default 1.
+                                  description: The number of receive queues to reserve for pods, the highest first.
+                                    At least one more queue must be active. The default is 1.
                                   type: integer
                                   minimum: 1
                                   default: 1
                                 headerSplit:
-                                  description: Turn on tcp-data-split, for zero-copy receive of io_uring; default
-                                    false.
+                                  description: Turns on the ethtool setting `tcp-data-split`, for zero-copy receive
+                                    with io_uring. The default is `false`.
                                   type: boolean
                                 headerSplitThreshold:
-                                  description: Smaller packets are not split (hds-thresh); default 0, which io_uring
-                                    needs.
+                                  description: Packets with fewer bytes are not split (`hds-thresh`). The default
+                                    is 0, which io_uring needs.
                                   type: integer
                                   minimum: 0
                                   maximum: 65535
                                 ifName:
-                                  description: Name of the adapter's interface on the host.
+                                  description: The name of the adapter's interface on the host.
                                   type: string
                             x-kubernetes-list-type: map
                             x-kubernetes-list-map-keys:
                             - ifName
                             minItems: 1
                       sriov:
-                        description: Virtual functions of network adapters with SR-IOV, and whole adapters.
+                        description: The VFs of SR-IOV adapters, and whole NICs.
                         type: object
                         properties:
                           enabled:
-                            description: Whether functions are offered; default false.
+                            description: Whether the manager is used. The default is `false`.
                             type: boolean
                             default: false
                           ifaces:
-                            description: Physical functions that get virtual functions. Existing ones of others
-                              are offered too, unless onlyIfaces is set.
+                            description: The PFs on which the manager creates VFs. The existing VFs of other PFs
+                              are offered too, unless `onlyIfaces` is set.
                             type: array
                             items:
                               type: object
@@ -735,20 +760,22 @@ spec:
                               - ifName
                               properties:
                                 anyCount:
-                                  description: Accept another number of existing VFs than vfCount, and create fewer
-                                    if the adapter supports fewer; default false.
+                                  description: With `true`, a PF that already has another number of VFs is accepted
+                                    and not reported. A PF that supports fewer than `vfCount` VFs gets as many as
+                                    it supports. The default is `false`.
                                   type: boolean
                                 bringUp:
-                                  description: 'Bring its link up whenever it is down. Default false: its virtual
-                                    functions then have the fault no-carrier.'
+                                  description: With `true`, the manager brings the PF up whenever it is down, unless
+                                    a claim has the PF. With `false`, the default, the VFs of a PF that is down
+                                    have the fault `no-carrier`.
                                   type: boolean
                                 ifName:
-                                  description: Name, alternative name or MAC address of the physical function's
-                                    interface, or a pattern for all that match.
+                                  description: The name, an alternative name or the MAC address of the PF's interface,
+                                    or a pattern.
                                   type: string
                                 vfCount:
-                                  description: Virtual functions to create if it has none; existing ones are kept.
-                                    Default 0; in a cluster it cannot be changed.
+                                  description: The number of VFs to create if the PF has none. Existing VFs are
+                                    kept. The default is 0. In a cluster the field cannot be changed.
                                   type: integer
                                   default: 0
                                   x-kubernetes-validations:
@@ -758,22 +785,23 @@ spec:
                             x-kubernetes-list-map-keys:
                             - ifName
                           nics:
-                            description: 'Adapters to offer whole: names, MAC or PCI addresses, or patterns of them.'
+                            description: The NICs to offer whole, given by names, MAC addresses, PCI addresses or
+                              patterns.
                             type: array
                             items:
                               type: string
                             maxItems: 1024
                           onlyIfaces:
-                            description: Offer no function of an adapter that neither ifaces nor nics names; default
-                              false.
+                            description: With `true`, the manager offers only the devices of the NICs in `ifaces`
+                              and `nics`. The default is `false`.
                             type: boolean
                           resetFunctions:
-                            description: Bind a function to its driver again after each claim, so that no setting
-                              of a pod remains; default false.
+                            description: With `true`, the manager unbinds a VF from its driver and binds it again
+                              after each claim, so that no setting of a pod remains. The default is `false`.
                             type: boolean
                           sysBusPCIDevPath:
-                            description: 'Mount point of the host''s sysfs, despite the name; empty or absent: as
-                              the manager was started.'
+                            description: The mount point of the host's sysfs, despite the name. The default is the
+                              directory with which the manager was started.
                             type: string
                       eswitchSriov:
                         description: Exists in Cilium's definition only; netclaim has no such manager. The server
@@ -782,12 +810,12 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                   deviceTaints:
-                    description: 'Effects of the taints of devices with faults: None for no taint, NoSchedule for
-                      no further claims, NoExecute to evict pods too.'
+                    description: 'The effects of the taints of devices with faults: `None` for no taint, `NoSchedule`
+                      for no further claims, or `NoExecute` to evict pods too.'
                     type: object
                     properties:
                       noCarrier:
-                        description: For a device whose port has no carrier.
+                        description: The effect for a device whose port has no carrier. The default is `NoSchedule`.
                         type: string
                         enum:
                         - None
@@ -795,7 +823,7 @@ spec:
                         - NoExecute
                         default: NoSchedule
                       noDriver:
-                        description: For a device that has lost its driver.
+                        description: The effect for a device that has lost its driver. The default is `NoSchedule`.
                         type: string
                         enum:
                         - None
@@ -803,7 +831,8 @@ spec:
                         - NoExecute
                         default: NoSchedule
                       notClean:
-                        description: For a device that could not be restored after its last use.
+                        description: The effect for a device that could not be restored after its last use. The
+                          default is `NoSchedule`.
                         type: string
                         enum:
                         - None
@@ -811,7 +840,7 @@ spec:
                         - NoExecute
                         default: NoSchedule
                       pciError:
-                        description: For a device that has had a PCI error.
+                        description: The effect for a device that has had a PCI error. The default is `NoSchedule`.
                         type: string
                         enum:
                         - None
@@ -819,44 +848,48 @@ spec:
                         - NoExecute
                         default: NoSchedule
                   draRegistrationMaxAttempts:
-                    description: Attempts after which the registration is reported as failed, though it goes on;
-                      default 10.
+                    description: The attempts after which netclaim-draplugind(8) reports the registration as failed;
+                      it continues to try. The default is 10.
                     type: integer
                     format: int64
                     default: 10
                   draRegistrationRetryInterval:
-                    description: Seconds between two attempts to register with the kubelet; default 1.
+                    description: The seconds between two attempts to register with the kubelet. The default is 1.
                     type: integer
                     format: int64
                     default: 1
                   draRegistrationTimeout:
-                    description: Seconds after which an attempt to register fails; default 5.
+                    description: The seconds after which an attempt to register with the kubelet fails. The default
+                      is 5.
                     type: integer
                     format: int64
                     default: 5
                   driverName:
-                    description: DNS name under which the driver registers, and to which classes and claims refer.
-                      If you change the default, change the driver's RBAC rules and admission policies too.
+                    description: 'The name of the DRA driver and of the NRI plugin: a DNS name of at most 63 characters
+                      that begins with a letter. The default is `networkdriver.cilium.io`. If you change it, change
+                      the driver''s RBAC rules and admission policies too.'
                     type: string
                     default: networkdriver.cilium.io
                   multusAnnotation:
-                    description: Accepted because statctl convert prints it beside the networks; only the chart's
-                      value of this name turns the annotation on.
+                    description: 'This field has no effect here: only the chart''s value of this name enables the
+                      Multus annotation of pods.'
                     type: object
                     properties:
                       besideMultus:
-                        description: Whether Multus is still installed.
+                        description: Whether Multus is still installed. The default is `false`.
                         type: boolean
                       enabled:
-                        description: Whether the networks expect addresses from the pods' annotation.
+                        description: Whether the networks expect addresses from the pods' annotation. The default
+                          is `false`.
                         type: boolean
                   multusAttributes:
-                    description: 'Whether the devices of networks get the attributes that Multus after 4.3 demands
-                      of a pod''s extended resources; default: those of networks with definitions.'
+                    description: 'Whether the pool of each network gets `extendedResourceName: DRIVER/NAME`. A pod
+                      needs that if it also has a device from Multus after 4.3. By default only the networks with
+                      `definitions` get the field, and only if `DRIVER/NAME` has at most 64 bytes.'
                     type: boolean
                   networks:
-                    description: Networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and
-                      an address pool.
+                    description: The networks for pods. Each is a short form of entries in `deviceManagerConfigs`,
+                      `pools` and `addressPools`.
                     type: array
                     items:
                       type: object
@@ -864,86 +897,95 @@ spec:
                       - name
                       properties:
                         address:
-                          description: 'Instead of range: one fixed address, such as 192.168.1.53/24, which other
-                            networks leave out.'
+                          description: 'Instead of `range`: one fixed address, such as `192.168.1.53/24`, which
+                            other networks leave out. There is no default.'
                           type: string
                         addressPool:
-                          description: Addresses come from this entry of addressPools, or from this other network.
+                          description: The address pool, or the other network, from which the addresses come. There
+                            is no default.
                           type: string
                         addressSpace:
-                          description: 'A name for a separate network: it may use the same addresses as networks
-                            with another name or with none.'
+                          description: A name for a separate network, which may give out the same addresses as networks
+                            with another name or with none. By default all are in one space.
                           type: string
                         addressesPerNode:
-                          description: 'Addresses of each family for a node when the operator divides the ranges;
-                            unset: as many as it needs.'
+                          description: How many addresses of each family the operator gives each node from the ranges.
+                            By default a node's part grows with its use.
                           type: integer
                         advertisedRoutes:
-                          description: Its pods take the routes to other IPv6 subnets that routers advertise, as
-                            Matter needs to reach a Thread network; default false.
+                          description: With `true`, the network's pods take the routes to other IPv6 subnets, up
+                            to /64, from router advertisements (RFC 4191). Matter needs them to reach a Thread network.
+                            The default is `false`.
                           type: boolean
                         antiSpoofing:
-                          description: A device sends only from its own MAC and IP addresses, and no router advertisements
-                            or DHCP offers; default false.
+                          description: With `true`, a device sends only from its own MAC and IP addresses, and sends
+                            no router advertisements or DHCP offers. The default is `false`.
                           type: boolean
                         conflictDetection:
-                          description: 'Whether other hosts are asked for an address before a pod gets it; unset:
-                            with DHCP, or if it is in a subnet of the node.'
+                          description: Whether netclaim asks other hosts for an address before a pod gets it. By
+                            default it asks for addresses from DHCP, and for addresses in a subnet of the node.
                           type: boolean
                         count:
-                          description: Devices on a node, by default 64; with sriov and infiniband the VFs of each
-                            adapter, by default those that it has, or 8.
+                          description: The number of devices on a node, by default 64. For `sriov` and `infiniband`
+                            it is the number of VFs on each adapter, by default all that the adapter has, or 8.
+                            Not for `nic`.
                           type: integer
                           minimum: 1
                           maximum: 4096
                         definitions:
-                          description: 'The NetworkAttachmentDefinitions that it stands for in the annotation of
-                            Multus: NAMESPACE/NAME, or NAME for all namespaces.'
+                          description: NetworkAttachmentDefinitions, each as `NAMESPACE/NAME`, or as `NAME` for
+                            that name in all namespaces. A pod that names one of them in the annotation of Multus
+                            gets this network.
                           type: array
                           items:
                             type: string
                         dhcp:
-                          description: Addresses come from the network's DHCP server, which learns the pod's name.
+                          description: With `true`, addresses come from a DHCP server, which receives the pod's
+                            name as the host name. The default is `false`.
                           type: boolean
                         dhcpClientID:
-                          description: 'The client identifier of DHCP: by default duid; mac for a server that ignores
-                            reservations by MAC address, such as that of Windows.'
+                          description: 'With `dhcp`: the client identifier, by default `duid`. Use `mac` for a server
+                            that otherwise ignores reservations by MAC address, such as that of Windows.'
                           type: string
                           enum:
                           - duid
                           - mac
                         dhcpHostName:
-                          description: 'The host name that the DHCP server gets: by default the pod''s name; with
-                            podAndNamespace as in db-0-shop; or none.'
+                          description: 'With `dhcp`: the host name that the server gets. It is the pod''s name with
+                            `pod`, the default, and `POD-NAMESPACE` with `podAndNamespace`.'
                           type: string
                           enum:
                           - pod
                           - podAndNamespace
                           - none
                         discovery:
-                          description: Pods whose claims ask for no routes send IPv4 multicasts and broadcasts by
-                            this interface, as for mDNS, SSDP and Wake-on-LAN; default false.
+                          description: With `true`, an interface with an IPv4 address also gets routes to 224.0.0.0/4
+                            and 255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`.
                           type: boolean
                         egress:
-                          description: The same for the connections that pods may open.
+                          description: The only connections that pods may open through these devices, as in a NetworkPolicy.
+                            An empty list allows none. By default all are allowed. A claim can only narrow them.
                           type: array
                           items:
                             type: object
                             properties:
                               ports:
-                                description: 'Destination ports; unset: all ports and protocols.'
+                                description: The destination ports that the rule allows, by default all ports and
+                                  protocols.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     endPort:
-                                      description: The last of a range that begins at port.
+                                      description: The last port of a range that begins at `port`. By default there
+                                        is no range.
                                       type: integer
                                     port:
-                                      description: 'A number; unset: all ports.'
+                                      description: The number of the port, by default any port.
                                       type: integer
                                     protocol:
-                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
+                                      description: The protocol, by default `TCP`. `ICMP`, `VRRP` and `Discovery`
+                                        take no port. `Discovery` is the UDP answers to a multicast or broadcast.
                                       type: string
                                       enum:
                                       - TCP
@@ -953,79 +995,83 @@ spec:
                                       - VRRP
                                       - Discovery
                               to:
-                                description: 'Destinations; unset: all.'
+                                description: The destinations that the rule allows, by default all.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     ipBlock:
-                                      description: Their addresses; required.
+                                      description: The addresses of the peer. Each peer must have this field.
                                       type: object
                                       required:
                                       - cidr
                                       properties:
                                         cidr:
-                                          description: Subnet, like 192.168.1.0/24.
+                                          description: A subnet, like `192.168.1.0/24`.
                                           type: string
                                         except:
-                                          description: Smaller subnets in it that are left out.
+                                          description: Smaller subnets in `cidr` that are left out.
                                           type: array
                                           items:
                                             type: string
                         exclude:
-                          description: Addresses that its pods do not get, each written as a range is.
+                          description: Addresses that this network's pods do not get, each written like a `range`.
                           type: array
                           items:
                             type: string
                           maxItems: 256
                         gateway:
-                          description: Address of the router, for answers to other subnets and for routes that name
-                            none.
+                          description: The address of the router, for answers to other subnets and for routes that
+                            name no gateway. No pod gets it. There is no default.
                           type: string
                         hostAccess:
-                          description: The node reaches its macvlan pods by their addresses; default false.
+                          description: With `true`, the node can reach the network's macvlan pods at their addresses.
+                            The default is `false`.
                           type: boolean
                         ingress:
-                          description: 'The only connections that pods accept by these devices, as in a NetworkPolicy;
-                            empty: none; unset: all. A claim can only narrow them.'
+                          description: The only connections that pods accept through these devices, as in a NetworkPolicy.
+                            An empty list allows none. By default all are allowed. A claim can only narrow them.
                           type: array
                           items:
                             type: object
                             properties:
                               from:
-                                description: 'Sources; unset: all.'
+                                description: The sources that the rule allows, by default all.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     ipBlock:
-                                      description: Their addresses; required.
+                                      description: The addresses of the peer. Each peer must have this field.
                                       type: object
                                       required:
                                       - cidr
                                       properties:
                                         cidr:
-                                          description: Subnet, like 192.168.1.0/24.
+                                          description: A subnet, like `192.168.1.0/24`.
                                           type: string
                                         except:
-                                          description: Smaller subnets in it that are left out.
+                                          description: Smaller subnets in `cidr` that are left out.
                                           type: array
                                           items:
                                             type: string
                               ports:
-                                description: 'Destination ports; unset: all ports and protocols.'
+                                description: The destination ports that the rule allows, by default all ports and
+                                  protocols.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     endPort:
-                                      description: The last of a range that begins at port.
+                                      description: The last port of a range that begins at `port`. By default there
+                                        is no range.
                                       type: integer
                                     port:
-                                      description: 'A number; unset: all ports.'
+                                      description: The number of the port, by default any port.
                                       type: integer
                                     protocol:
-                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
+                                      description: The protocol, by default `TCP`. `ICMP`, `VRRP` and `Discovery`
+                                        take no port. `Discovery` is the UDP answers to a multicast or broadcast.
                                       type: string
                                       enum:
                                       - TCP
@@ -1035,100 +1081,106 @@ spec:
                                       - VRRP
                                       - Discovery
                         ipam:
-                          description: 'Instead of ranges: the type and settings of an IPAM plugin, as in a network
-                            of CNI. The node must run ipam-cni.'
+                          description: 'Instead of ranges: the object `ipam` of a CNI network configuration, with
+                            the `type` of an IPAM plugin and the plugin''s settings. The node must run netclaim-ipam-cni(8).'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         limits:
-                          description: What claims may do with the devices. The entry that names a claim's namespace
-                            applies, or else the one that names none; without either the claim gets no device. In
-                            an entry an absent list allows everything.
+                          description: What claims may do with the devices; by default everything. The entry that
+                            names a claim's namespace applies, or else the entry without `namespaces`. If both are
+                            missing, the claim is refused.
                           type: array
                           items:
                             type: object
                             properties:
                               addressPools:
-                                description: Pools that a device may use; none if only subnets is set.
+                                description: 'The address pools that `interface.addressPool` may name: by default
+                                  all, or none if the entry has `subnets`.'
                                 type: array
                                 items:
                                   type: string
                               final:
-                                description: Parameters that a claim must omit, so that the value of its class or
-                                  of the pool applies.
+                                description: The parameters that a claim must omit, so that the value of the class,
+                                  the value of the pool or the default applies. By default there are none.
                                 type: array
                                 items:
                                   type: string
                               namespaces:
-                                description: 'Namespaces that the entry is for; absent: those that no other entry
-                                  names.'
+                                description: The namespaces to which the entry applies. By default it applies to
+                                  those that no other entry names.
                                 type: array
                                 items:
                                   type: string
                               parameters:
-                                description: Parameters that a claim may set, like interface.mtu.
+                                description: The parameters that a claim may set, like `podIfName`, `interface.mtu`
+                                  or `ethtool`; by default all.
                                 type: array
                                 items:
                                   type: string
                               subnets:
-                                description: Subnets that static addresses may be in; none if only addressPools
-                                  is set.
+                                description: 'The subnets in which static addresses, and the addresses of proxy
+                                  neighbors, may be: by default all, or none if the entry has `addressPools`.'
                                 type: array
                                 items:
                                   type: string
                               vlans:
-                                description: 'VLANs that a device may be in, like 100 or 200-299; 0: none.'
+                                description: The VLANs in which a device may be, like `100` and `200-299`; by default
+                                  all. A device without a VLAN counts as VLAN 0, which must be listed too.
                                 type: array
                                 items:
                                   description: A VLAN or a range.
                                   x-kubernetes-int-or-string: true
                         macSpoofCheck:
-                          description: A device sends only from its own MAC address, with any IP address, also for
-                            a virtual machine behind it; default false.
+                          description: With `true`, a device sends only from its own MAC address, but with any IP
+                            address. The default is `false`.
                           type: boolean
                         memlockLimit:
-                          description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited,
-                            or a quantity like 2Gi.'
+                          description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: `unlimited`,
+                            or a quantity of at least `8Mi`. By default the limit is not changed.'
                           type: string
                         mode:
-                          description: Mode of macvlan or ipvlan; default bridge or l2.
+                          description: 'For `macvlan`: `bridge`, the default, `private`, `vepa`, `source` or `passthru`.
+                            For `ipvlan`: `l2`, the default, `l3` or `l3s`. Not for the other types.'
                           type: string
                         mtu:
-                          description: MTU of its pods' interfaces, short for parameters.interface.mtu; at most
-                            that of the parent.
+                          description: The MTU of the pods' interfaces, at most the MTU of the parent. By default
+                            netclaim sets none.
                           type: integer
                           minimum: 68
                           maximum: 65535
                         name:
-                          description: Name by which pods ask for it, also of its pool and its address pool; unique
-                            on a node.
+                          description: The name by which pods ask for the network, in lowercase letters, digits
+                            and dashes. Its pool and its address pool have this name too.
                           type: string
                           maxLength: 40
                           pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         nodeLocal:
-                          description: Each node has a network of its own, so the operator gives all nodes the same
-                            ranges.
+                          description: 'With `true`, each node has a network of its own: the operator does not divide
+                            the ranges, and an overlap is not reported. The default is `false`.'
                           type: boolean
                         nodeSelector:
-                          description: 'In a ClusterConfig, the nodes that get this entry: labels with their values,
-                            or matchLabels and matchExpressions; unset: all.'
+                          description: 'In a ClusterConfig: the nodes that get this entry, by default all nodes.
+                            Write either labels with their values, as in a pod, or `matchLabels` and `matchExpressions`.'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         parameters:
-                          description: Parameters as a claim has them, for the claims and classes that do not set
-                            them.
+                          description: Defaults for the parameters of the devices. The parameters of a class or
+                            claim override them.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         parent:
-                          description: 'The node''s interface: a name, a pattern or a MAC address. Default for macvlan
-                            and ipvlan: that of the default route.'
+                          description: An interface of the node, given by its name, a pattern or its MAC address.
+                            For `macvlan` and `ipvlan` the default is the interface of the default route. The other
+                            types have no default.
                           type: string
                         range:
-                          description: 'Addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR,
-                            or one address; unset: the subnet without its first and last host, where routers usually
-                            are.'
+                          description: The addresses for pods, written as `192.168.1.200-192.168.1.239`, as `192.168.1.200-239`,
+                            as a CIDR or as one address. By default pods can get any address of the subnet except
+                            the gateway, the first host address and, in IPv4, the last host address.
                           type: string
                         ranges:
-                          description: Further ranges, such as one of IPv6 or one for a StatefulSet.
+                          description: Further ranges, such as one of IPv6 or one for a StatefulSet. They are used
+                            before `subnet`.
                           type: array
                           items:
                             type: object
@@ -1136,40 +1188,43 @@ spec:
                             - subnet
                             properties:
                               gateway:
-                                description: Address of the router, which no pod gets; in IPv6 it may be link-local.
+                                description: The address of the router, which no pod gets. In IPv6 it may be link-local.
+                                  The default is the gateway of another range of the subnet.
                                 type: string
                               rangeEnd:
-                                description: 'Last address for pods; unset: the subnet''s last.'
+                                description: The last address for pods. By default the range ends with the subnet.
                                 type: string
                               rangeStart:
-                                description: 'First address for pods; unset: the subnet''s first.'
+                                description: The first address for pods. By default the range begins with the subnet.
                                 type: string
                               statefulSet:
-                                description: 'NAMESPACE/NAME: pod NAME-N gets the first address plus N on any node,
-                                  and no other pod gets one.'
+                                description: Reserves the range for the StatefulSet `NAMESPACE/NAME`. On any node,
+                                  pod `NAME-N` gets the first address plus N. By default the range is for all pods.
                                 type: string
                               subnet:
-                                description: The subnet, such as 10.20.0.0/24.
+                                description: The subnet, such as `10.20.0.0/24`.
                                 type: string
                         reconcilerDisabled:
-                          description: 'Required for the plugin whereabouts: its reconciler, which would give away
-                            the addresses of running pods, does not run.'
+                          description: Confirms that the reconciler of whereabouts does not run in the cluster.
+                            With `false`, the default, that plugin gives no address, because the reconciler would
+                            free the addresses of running pods.
                           type: boolean
                         replacesResource:
-                          description: The resource of a device plugin that its pods request beside their annotation;
-                            the chart's admission policy removes that request.
+                          description: The resource of a device plugin, such as `intel.com/sriov_netdevice`, that
+                            the network's pods request beside their annotation of Multus. The chart's admission
+                            policy removes that request. By default none is removed.
                           type: string
                         resourceName:
-                          description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
-                            Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in
-                            its annotation k8s.v1.cni.cncf.io/resourceName.'
+                          description: 'A resource name, like `intel.com/sriov`, after which the PCIDEVICE variables
+                            of containers are named. There is no default. It is required with `attach: multus`:
+                            a NetworkAttachmentDefinition names it in its annotation `k8s.v1.cni.cncf.io/resourceName`.'
                           type: string
                         routerAdvertisements:
-                          description: 'False: its pods take no IPv6 address or route from a router''s advertisement;
-                            default true.'
+                          description: With `false`, the network's pods take no IPv6 address or route from router
+                            advertisements. The default is `true`.
                           type: boolean
                         routes:
-                          description: Routes for pods whose claims ask for no routes.
+                          description: The routes of pods whose claims have no `routes` of their own.
                           type: array
                           items:
                             type: object
@@ -1177,47 +1232,56 @@ spec:
                             - destination
                             properties:
                               advMSS:
-                                description: TCP segment size to announce.
+                                description: The size of TCP segments to announce. By default it follows from the
+                                  MTU.
                                 type: integer
                               destination:
-                                description: Subnet, or "default", whose family is that of the gateway.
+                                description: A subnet, or `default`, which has the family of the gateway.
                                 type: string
                               gateway:
-                                description: Next hop.
+                                description: The address of the next hop. By default the destination is on the link,
+                                  but the route of a network or address pool uses the gateway of its range.
                                 type: string
                               metric:
-                                description: The route with the lowest metric is used.
+                                description: 'Of several routes to one destination, the route with the lowest metric
+                                  is used. The default is the kernel''s: 0, or 1024 in IPv6.'
                                 type: integer
                               mtu:
-                                description: MTU of the path.
+                                description: The MTU of the path, by default that of the interface.
                                 type: integer
                               onLink:
-                                description: The gateway is on the link even if no subnet has it.
+                                description: With `true`, the gateway is on the link, even if it is in no subnet
+                                  of the interface. The default is `false`.
                                 type: boolean
                               scope:
-                                description: 'Scope of an IPv4 route by its number: 0 global, 253 link, 254 host.'
+                                description: 'The scope of an IPv4 route, by its number: 0 global, 253 link, 254
+                                  host. A route with a gateway has scope 0. For other routes the default is 253.'
                                 type: integer
                               source:
-                                description: Preferred source address.
+                                description: The source address that is preferred for packets by this route. By
+                                  default the kernel chooses it.
                                 type: string
                               table:
-                                description: Routing table; 0 is the main table, or that of the interface's VRF.
+                                description: The routing table. 0, the default, is the main table, or that of the
+                                  interface's VRF.
                                 type: integer
                               viaRouter:
-                                description: The next hop is the router of the DHCP lease, range or IPAM plugin;
-                                  gateway is used only if there is none.
+                                description: With `true`, the next hop is the `gateway` of the interface's range,
+                                  or the router of its DHCP lease or IPAM plugin. The default is `false`.
                                 type: boolean
                         shared:
-                          description: 'Publish one device in place of one for each pod, which costs the control
-                            plane far less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks.'
+                          description: With `true`, a node publishes one device in place of one for each pod, which
+                            costs the control plane far less. It needs Kubernetes 1.36. Not for `sriov`, `nic` and
+                            the mode `passthru`. The default is the value of `sharedNetworks`.
                           type: boolean
                         subnet:
-                          description: Subnet of the pods' addresses, such as 192.168.1.0/24.
+                          description: The subnet from which pods get addresses, such as `192.168.1.0/24`. There
+                            is no default.
                           type: string
                         type:
-                          description: 'What a pod gets: by default a macvlan; an ipvlan; with bridge a veth on
-                            a bridge of the node; with sriov a VF; with nic a whole adapter; with infiniband a VF
-                            of InfiniBand and its RDMA device.'
+                          description: 'What a pod gets: `macvlan`, the default; `ipvlan`; `bridge`, a veth on an
+                            existing bridge of the node; `sriov`, a VF; `nic`, a whole NIC; or `infiniband`, an
+                            InfiniBand VF with its RDMA device.'
                           type: string
                           enum:
                           - macvlan
@@ -1227,20 +1291,22 @@ spec:
                           - nic
                           - infiniband
                         vlan:
-                          description: 'VLAN of all its pods; unset: none.'
+                          description: The VLAN of the network's pods, by default none. Not for `nic`. For `bridge`
+                            the bridge must filter VLANs.
                           type: integer
                           minimum: 1
                           maximum: 4094
                     maxItems: 256
                     x-kubernetes-list-type: atomic
                   nodesViaEth0:
-                    description: Pods reach all nodes and the API server through eth0, even if a network's subnet
-                      or routes include these addresses. Needs netclaim's operator; default false.
+                    description: With `true`, pods reach all Nodes and the API server through eth0, even if a claimed
+                      interface's subnet or routes cover their addresses. It needs netclaim's operator. The default
+                      is `false`.
                     type: boolean
                   pools:
-                    description: The pools in which devices are offered. A device is in the first one whose filter
-                      matches it, preferred ones first and then alphabetically, or else not offered. No name, interface
-                      or PCI address may be in two pools.
+                    description: 'The logical pools in which devices are offered. A device belongs to the first
+                      pool whose filter matches it: preferred pools first, then in alphabetical order. A device
+                      in no pool is not offered.'
                     type: array
                     items:
                       type: object
@@ -1248,14 +1314,17 @@ spec:
                       - name
                       properties:
                         addVhostMount:
-                          description: Whether containers get /dev/vhost-net and /dev/net/tun, unless their claim
-                            says otherwise.
+                          description: Whether containers get /dev/vhost-net and /dev/net/tun, unless the parameter
+                            of this name is set. The default is `false`.
                           type: boolean
                         allowNoIOMMU:
-                          description: VFIO without an IOMMU, with which a pod can write all memory; default false.
+                          description: 'Whether a VF or NIC without an IOMMU may be bound to vfio-pci and given
+                            to containers. Such a pod can write to all memory of the node. Only with `vfioInterface:
+                            group`. The default is `false`.'
                           type: boolean
                         allowedDrivers:
-                          description: The drivers that a claim may ask for with its parameter driver.
+                          description: If this list has `vfio-pci`, a claim may ask for that driver with its parameter
+                            `driver`. By default the list is empty.
                           type: array
                           items:
                             type: string
@@ -1263,46 +1332,51 @@ spec:
                             - vfio-pci
                           maxItems: 1
                         antiSpoofing:
-                          description: A device sends only from its own MAC and IP addresses, and no router advertisements
-                            or DHCP offers; default false.
+                          description: With `true`, a device sends only from its own MAC and IP addresses, and sends
+                            no router advertisements or DHCP offers. The default is `false`.
                           type: boolean
                         attach:
-                          description: 'Which program moves the devices into pods: netclaim, the default, or multus
-                            by a CNI plugin.'
+                          description: 'What moves the pool''s devices into the pod: `netclaim`, the default, or
+                            `multus`, a CNI plugin that Multus calls.'
                           type: string
                           enum:
                           - netclaim
                           - multus
                         attributes:
-                          description: 'Further attributes of the devices: at most 16 names, each with a text, a
-                            whole number or a boolean.'
+                          description: 'Further attributes of the pool''s devices: up to 16 names, each with a text,
+                            a whole number or a boolean.'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         driver:
-                          description: The driver that each function is bound to while a claim has it.
+                          description: With `vfio-pci`, each VF or whole NIC is bound to that driver while a claim
+                            has it. By default it keeps its own driver.
                           type: string
                           enum:
                           - vfio-pci
                         egress:
-                          description: The same for the connections that pods may open.
+                          description: The only connections that pods may open through these devices, as in a NetworkPolicy.
+                            An empty list allows none. By default all are allowed. A claim can only narrow them.
                           type: array
                           items:
                             type: object
                             properties:
                               ports:
-                                description: 'Destination ports; unset: all ports and protocols.'
+                                description: The destination ports that the rule allows, by default all ports and
+                                  protocols.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     endPort:
-                                      description: The last of a range that begins at port.
+                                      description: The last port of a range that begins at `port`. By default there
+                                        is no range.
                                       type: integer
                                     port:
-                                      description: 'A number; unset: all ports.'
+                                      description: The number of the port, by default any port.
                                       type: integer
                                     protocol:
-                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
+                                      description: The protocol, by default `TCP`. `ICMP`, `VRRP` and `Discovery`
+                                        take no port. `Discovery` is the UDP answers to a multicast or broadcast.
                                       type: string
                                       enum:
                                       - TCP
@@ -1312,123 +1386,131 @@ spec:
                                       - VRRP
                                       - Discovery
                               to:
-                                description: 'Destinations; unset: all.'
+                                description: The destinations that the rule allows, by default all.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     ipBlock:
-                                      description: Their addresses; required.
+                                      description: The addresses of the peer. Each peer must have this field.
                                       type: object
                                       required:
                                       - cidr
                                       properties:
                                         cidr:
-                                          description: Subnet, like 192.168.1.0/24.
+                                          description: A subnet, like `192.168.1.0/24`.
                                           type: string
                                         except:
-                                          description: Smaller subnets in it that are left out.
+                                          description: Smaller subnets in `cidr` that are left out.
                                           type: array
                                           items:
                                             type: string
                         extendedResourceName:
-                          description: That of the pool's DeviceClass. The devices get the attributes that Multus
-                            after 4.3 demands of all extended resources of a pod.
+                          description: 'The extendedResourceName of the pool''s DeviceClass. With it, the devices
+                            get the attributes that Multus after 4.3 demands of a pod''s extended resources. Not
+                            with `attach: multus`. There is no default.'
                           type: string
                         filter:
-                          description: 'Selects the devices that every non-empty list matches; absent: none; empty:
-                            all.'
+                          description: 'The devices of the pool: a device matches if it is in every list that is
+                            not empty. A pool without a filter matches no device, and an empty filter matches all
+                            devices.'
                           type: object
                           properties:
                             deviceIDs:
-                              description: PCI device IDs, like 0x1018.
+                              description: PCI device IDs, like `0x1018`. Dummy interfaces never match.
                               type: array
                               items:
                                 type: string
                             deviceManagers:
-                              description: 'Kinds of devices: dummy, sr-iov, rxQueue, macvlan.'
+                              description: 'Types of managers: `dummy`, `sr-iov`, `rxQueue` or `macvlan`.'
                               type: array
                               items:
                                 type: string
                             drivers:
-                              description: Kernel drivers, like mlx5_core or vfio-pci.
+                              description: Kernel drivers, like `mlx5_core` or `vfio-pci`. Dummy interfaces never
+                                match.
                               type: array
                               items:
                                 type: string
                             groups:
-                              description: Groups of macvlan, ipvlan and VLAN interfaces; other devices never match.
+                              description: Values of `group` in the entries of the manager macvlan. Other devices
+                                never match.
                               type: array
                               items:
                                 type: string
                             ifNames:
-                              description: Names of interfaces on the host, or patterns; of functions also alternative
-                                names, of whole adapters MAC addresses.
+                              description: Names of interfaces on the host, or patterns. VFs also match by their
+                                alternative names, and whole NICs by their MAC addresses.
                               type: array
                               items:
                                 type: string
                             parentIfNames:
-                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored
-                                for VFs; other devices never match.
+                              description: Names of the parents of macvlan, ipvlan and VLAN interfaces. The list
+                                is ignored for VFs and whole NICs. Other devices never match.
                               type: array
                               items:
                                 type: string
                             pciAddrs:
-                              description: PCI addresses, like 0000:03:00.1, or patterns.
+                              description: PCI addresses, like `0000:03:00.1`, or patterns. Dummy interfaces never
+                                match.
                               type: array
                               items:
                                 type: string
                             pfNames:
-                              description: Names, MAC addresses or patterns of physical functions, for all their
-                                VFs, or as pf0#0-3,7 for some. Ignored for dummies.
+                              description: Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7`
+                                selects some of the VFs of pf0. The list is ignored for dummy interfaces.
                               type: array
                               items:
                                 type: string
                             vendorIDs:
-                              description: PCI vendor IDs, like 0x15b3.
+                              description: PCI vendor IDs, like `0x15b3`. Dummy interfaces never match.
                               type: array
                               items:
                                 type: string
                         ingress:
-                          description: 'The only connections that pods accept by these devices, as in a NetworkPolicy;
-                            empty: none; unset: all. A claim can only narrow them.'
+                          description: The only connections that pods accept through these devices, as in a NetworkPolicy.
+                            An empty list allows none. By default all are allowed. A claim can only narrow them.
                           type: array
                           items:
                             type: object
                             properties:
                               from:
-                                description: 'Sources; unset: all.'
+                                description: The sources that the rule allows, by default all.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     ipBlock:
-                                      description: Their addresses; required.
+                                      description: The addresses of the peer. Each peer must have this field.
                                       type: object
                                       required:
                                       - cidr
                                       properties:
                                         cidr:
-                                          description: Subnet, like 192.168.1.0/24.
+                                          description: A subnet, like `192.168.1.0/24`.
                                           type: string
                                         except:
-                                          description: Smaller subnets in it that are left out.
+                                          description: Smaller subnets in `cidr` that are left out.
                                           type: array
                                           items:
                                             type: string
                               ports:
-                                description: 'Destination ports; unset: all ports and protocols.'
+                                description: The destination ports that the rule allows, by default all ports and
+                                  protocols.
                                 type: array
                                 items:
                                   type: object
                                   properties:
                                     endPort:
-                                      description: The last of a range that begins at port.
+                                      description: The last port of a range that begins at `port`. By default there
+                                        is no range.
                                       type: integer
                                     port:
-                                      description: 'A number; unset: all ports.'
+                                      description: The number of the port, by default any port.
                                       type: integer
                                     protocol:
-                                      description: 'Default TCP. Discovery: the UDP answers to a multicast or broadcast.'
+                                      description: The protocol, by default `TCP`. `ICMP`, `VRRP` and `Discovery`
+                                        take no port. `Discovery` is the UDP answers to a multicast or broadcast.
                                       type: string
                                       enum:
                                       - TCP
@@ -1438,72 +1520,75 @@ spec:
                                       - VRRP
                                       - Discovery
                         limits:
-                          description: What claims may do with the devices. The entry that names a claim's namespace
-                            applies, or else the one that names none; without either the claim gets no device. In
-                            an entry an absent list allows everything.
+                          description: What claims may do with the devices; by default everything. The entry that
+                            names a claim's namespace applies, or else the entry without `namespaces`. If both are
+                            missing, the claim is refused.
                           type: array
                           items:
                             type: object
                             properties:
                               addressPools:
-                                description: Pools that a device may use; none if only subnets is set.
+                                description: 'The address pools that `interface.addressPool` may name: by default
+                                  all, or none if the entry has `subnets`.'
                                 type: array
                                 items:
                                   type: string
                               final:
-                                description: Parameters that a claim must omit, so that the value of its class or
-                                  of the pool applies.
+                                description: The parameters that a claim must omit, so that the value of the class,
+                                  the value of the pool or the default applies. By default there are none.
                                 type: array
                                 items:
                                   type: string
                               namespaces:
-                                description: 'Namespaces that the entry is for; absent: those that no other entry
-                                  names.'
+                                description: The namespaces to which the entry applies. By default it applies to
+                                  those that no other entry names.
                                 type: array
                                 items:
                                   type: string
                               parameters:
-                                description: Parameters that a claim may set, like interface.mtu.
+                                description: The parameters that a claim may set, like `podIfName`, `interface.mtu`
+                                  or `ethtool`; by default all.
                                 type: array
                                 items:
                                   type: string
                               subnets:
-                                description: Subnets that static addresses may be in; none if only addressPools
-                                  is set.
+                                description: 'The subnets in which static addresses, and the addresses of proxy
+                                  neighbors, may be: by default all, or none if the entry has `addressPools`.'
                                 type: array
                                 items:
                                   type: string
                               vlans:
-                                description: 'VLANs that a device may be in, like 100 or 200-299; 0: none.'
+                                description: The VLANs in which a device may be, like `100` and `200-299`; by default
+                                  all. A device without a VLAN counts as VLAN 0, which must be listed too.
                                 type: array
                                 items:
                                   description: A VLAN or a range.
                                   x-kubernetes-int-or-string: true
                           x-kubernetes-list-type: atomic
                         macSpoofCheck:
-                          description: A device sends only from its own MAC address, with any IP address, also for
-                            a virtual machine behind it; default false.
+                          description: With `true`, a device sends only from its own MAC address, but with any IP
+                            address. The default is `false`.
                           type: boolean
                         memlockLimit:
-                          description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited,
-                            or a quantity like 2Gi.'
+                          description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: `unlimited`,
+                            or a quantity of at least `8Mi`. By default the limit is not changed.'
                           type: string
                         multusContract:
-                          description: 'Where Multus reads a device''s ID: by default in attributes; with cdi, for
-                            4.1 to 4.3, in CDI names.'
+                          description: 'Where Multus reads which device a pod has: in the `attributes` of the ResourceSlice,
+                            the default, or for Multus 4.2.2 to 4.3 with `cdi` in the names of CDI devices.'
                           type: string
                           enum:
                           - attributes
                           - cdi
                         name:
-                          description: Unique name, at most 64 characters without a slash. DeviceClasses select
-                            devices by it, as their attribute pool.
+                          description: 'The unique name of the pool: at most 64 characters, without a slash. DeviceClasses
+                            select its devices by their attribute `pool`.'
                           type: string
                           pattern: ^[^/]+$
                         offer:
-                          description: What the pool offers of SR-IOV adapters; default virtualFunctions. With physicalFunctions
-                            a claim can get a whole port while none has a VF of it; that needs the feature gate
-                            DRAPartitionableDevices. With nics alone it has only whole NICs.
+                          description: 'What the pool offers of SR-IOV adapters: a list of `virtualFunctions`, the
+                            default, `physicalFunctions` and `infiniBandFunctions`. A pool whose list has only `nics`
+                            takes no VF or PF. `physicalFunctions` needs the feature gate DRAPartitionableDevices.'
                           type: array
                           items:
                             type: string
@@ -1513,31 +1598,32 @@ spec:
                             - infiniBandFunctions
                             - nics
                         parameters:
-                          description: Parameters as a claim has them, for the claims and classes that do not set
-                            them.
+                          description: Defaults for the parameters of the devices. The parameters of a class or
+                            claim override them.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         preferred:
-                          description: It takes its devices before the pools without this; default false.
+                          description: With `true`, the pool takes its devices before the other pools. The default
+                            is `false`.
                           type: boolean
                         rdma:
-                          description: Whether pods get the RDMA device of their function, unless their claim says
-                            otherwise.
+                          description: Whether pods get the RDMA device of their VF or NIC, unless the parameter
+                            of this name is set. Not with `driver`. The default is `false`.
                           type: boolean
                         resourceName:
-                          description: 'A resource like vendor.com/name, for the PCIDEVICE variables of containers.
-                            Required in a pool with "attach: multus": a NetworkAttachmentDefinition names it in
-                            its annotation k8s.v1.cni.cncf.io/resourceName.'
+                          description: 'A resource name, like `intel.com/sriov`, after which the PCIDEVICE variables
+                            of containers are named. There is no default. It is required with `attach: multus`:
+                            a NetworkAttachmentDefinition names it in its annotation `k8s.v1.cni.cncf.io/resourceName`.'
                           type: string
                           maxLength: 64
                         vfioInterface:
-                          description: 'Which files of VFIO containers get: by default the group''s; with cdev,
-                            /dev/iommu and the function''s.'
+                          description: 'Which VFIO device files containers get: those of the `group`, the default,
+                            or with `cdev` those for iommufd.'
                           type: string
                           enum:
                           - group
                           - cdev
                     x-kubernetes-list-type: atomic
                   sharedNetworks:
-                    description: The default of shared, for all networks that support it; default false.
+                    description: The default of `shared` for the networks that support it. The default is `false`.
                     type: boolean

@@ -131,8 +131,9 @@ static json_t *of_parameters(void)
 	json_t *schema = of_record(&rec_parameters);
 	json_t *fields = json_object_get(schema, "properties");
 	json_t *all = json_pack("{s{ss ss ss} s{ss ss ss}}", "apiVersion", "type", "string", "const",
-		PARAMETERS_API_VERSION, "description", "version of this form; only together with kind", "kind", "type",
-		"string", "const", PARAMETERS_KIND, "description", "name of this form; only together with apiVersion");
+		PARAMETERS_API_VERSION, "description", "The version of this form, only together with `kind`. It is also the default.",
+		"kind", "type", "string", "const", PARAMETERS_KIND, "description",
+		"The name of this form, only together with `apiVersion`. It is also the default.");
 
 	(void)json_object_update(all, fields);
 	put(schema, "properties", all);

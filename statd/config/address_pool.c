@@ -120,24 +120,32 @@ static int check_dhcp(const void *rec, struct err *err)
 
 static RECORD(rec_pool_dhcp, struct pool_dhcp, "dhcp", check_dhcp, "how DHCP servers are asked",
 	REC_BOOL(struct pool_dhcp, send_host_name, "sendHostName", REC_OPTIONAL,
-		"send the pod's name as its host name, and keep the lease of a StatefulSet's pod with a fixed MAC address for its successor"),
+		"With `true`, the server gets the pod's name, and the lease of a StatefulSet's pod with a "
+		"fixed MAC address is kept for its successor. The default is `false`."),
 	REC_ENUM(struct pool_dhcp, host_name, "hostName", REC_OPTIONAL, enum dhcp_host_name, dhcp_host_name_names,
-		"instead of sendHostName: which host name is sent. Leases are kept as with sendHostName"),
+		"Instead of `sendHostName`: the host name that the server gets. It is the pod's name with "
+		"`pod`, and `POD-NAMESPACE` with `podAndNamespace`. Leases are kept as with `sendHostName`. "
+		"By default no name is sent."),
 	REC_ENUM(struct pool_dhcp, client_id, "clientID", REC_OPTIONAL, enum dhcp_client_id, dhcp_client_id_names,
-		"the client identifier: by default duid, as in RFC 4361; mac: the MAC address alone"));
+		"The client identifier: `duid` as in RFC 4361, the default, or `mac` for the MAC address "
+		"alone."));
 
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct address_pool, name, "name", REC_REQUIRED, 0, check_pool_name,
-		"unique name, at most 64 characters without a slash"),
+		"The unique name of the address pool: at most 64 characters, without a slash."),
 	REC_RECS(struct address_pool, ranges, "ranges", REC_OPTIONAL, MAX_POOL_RANGES, struct address_range, &rec_address_range,
-		"parts of subnets. A pod gets one address of each family, from the first range with a free one"),
+		"The parts of subnets from which pods get addresses. A pod gets one address of each family, "
+		"from the first range with a free address."),
 	REC_SUB(struct address_pool, dhcp, "dhcp", REC_OPTIONAL, struct pool_dhcp, &rec_pool_dhcp,
-		"instead of ranges: {}, for a DHCP server in the device's network. The node must run ipam-dhcp"),
+		"Instead of `ranges`: addresses come from a DHCP server in the device's network. The object "
+		"may be empty. The node must run netclaim-ipam-dhcp(8)."),
 	ADDRESS_POOL_SHARED_FIELDS(struct address_pool, ),
 	REC_STRLIST(struct address_pool, without_part, "withoutPart", REC_OPTIONAL, MAX_POOL_RANGES, check_ip_subnet,
-		"set by the operator: subnets of which it has no part for this node"),
+		"Set by the operator in a NodeConfig: the subnets in which the operator has no address left "
+		"for the node."),
 	REC_RECS(struct address_pool, subnets, "subnets", REC_OPTIONAL, 2 * MAX_POOL_RANGES, struct address_range, &rec_address_range,
-		"set by the operator: the subnets and their gateways, if the node's part does not show them all"),
+		"Set by the operator in a NodeConfig: the subnets and gateways of the whole address pool. The "
+		"node gives out no address from them."),
 };
 
 char *address_pool_plugin(const struct address_pool *pool)

@@ -56,8 +56,9 @@ static void define_sections(void)
 static RECORD(rec_multus_annotation_value, struct multus_annotation_value, "multusAnnotation", NULL,
 	"the chart's value of this name",
 	REC_BOOL(struct multus_annotation_value, enabled, "enabled", REC_OPTIONAL,
-		"whether the networks expect addresses from the pods' annotation"),
-	REC_BOOL(struct multus_annotation_value, beside_multus, "besideMultus", REC_OPTIONAL, "whether Multus is still installed"));
+		"Whether the networks expect addresses from the pods' annotation. The default is `false`."),
+	REC_BOOL(struct multus_annotation_value, beside_multus, "besideMultus", REC_OPTIONAL,
+		"Whether Multus is still installed. The default is `false`."));
 
 static int check_cluster_subnet(const char *text, struct err *err)
 {
@@ -72,46 +73,64 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 	"how the node's devices are managed and grouped",
 	REC_STR(struct node_config_spec, driver_name, "driverName", REC_OPTIONAL, 0,
 		check_driver_name,
-		"DNS name under which the driver registers, and to which classes and claims refer. "
-		"If you change the default, change the driver's RBAC rules and admission policies too"),
+		"The name of the DRA driver and of the NRI plugin: a DNS name of at most 63 characters that "
+		"begins with a letter. The default is `networkdriver.cilium.io`. If you change it, change the "
+		"driver's RBAC rules and admission policies too."),
 	REC_INT(struct node_config_spec, retry_interval_s, "draRegistrationRetryInterval",
-		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds between two attempts to register with the kubelet; default 1"),
+		REC_OPTIONAL, 1, MAX_WAIT_S,
+		"The seconds between two attempts to register with the kubelet. The default is 1."),
 	REC_INT(struct node_config_spec, registration_timeout_s, "draRegistrationTimeout",
-		REC_OPTIONAL, 1, MAX_WAIT_S, "seconds after which an attempt to register fails; default 5"),
+		REC_OPTIONAL, 1, MAX_WAIT_S,
+		"The seconds after which an attempt to register with the kubelet fails. The default is 5."),
 	REC_INT(struct node_config_spec, max_attempts, "draRegistrationMaxAttempts",
 		REC_OPTIONAL, 1, MAX_TRIES,
-		"attempts after which the registration is reported as failed, though it goes on; default 10"),
+		"The attempts after which netclaim-draplugind(8) reports the registration as failed; it "
+		"continues to try. The default is 10."),
 	REC_RECS(struct node_config_spec, networks, "networks", REC_OPTIONAL, MAX_NETWORKS, struct network, &rec_network,
-		"networks for pods. Each is short for an entry of deviceManagerConfigs, a pool and an address pool"),
+		"The networks for pods. Each is a short form of entries in `deviceManagerConfigs`, `pools` "
+		"and `addressPools`."),
 	REC_BOOL(struct node_config_spec, shared_networks, "sharedNetworks", REC_OPTIONAL,
-		"the default of shared, for all networks that support it; default false"),
+		"The default of `shared` for the networks that support it. The default is `false`."),
 	REC_BOOL(struct node_config_spec, multus_attributes, "multusAttributes", REC_OPTIONAL,
-		"whether the devices of networks get the attributes that Multus after 4.3 demands of a pod's extended resources; default: those of networks with definitions"),
+		"Whether the pool of each network gets `extendedResourceName: DRIVER/NAME`. A pod needs that "
+		"if it also has a device from Multus after 4.3. By default only the networks with "
+		"`definitions` get the field, and only if `DRIVER/NAME` has at most 64 bytes."),
 	REC_SUB(struct node_config_spec, multus_annotation, "multusAnnotation", REC_OPTIONAL,
 		struct multus_annotation_value, &rec_multus_annotation_value,
-		"accepted because statctl convert prints it beside the networks; only the chart's value of this name turns the annotation on"),
+		"This field has no effect here: only the chart's value of this name enables the Multus "
+		"annotation of pods."),
 	REC_SUB(struct node_config_spec, managers, "deviceManagerConfigs", REC_OPTIONAL,
 		struct manager_configs, &rec_manager_configs,
-		"a section for each kind of device, which is managed if its section is enabled"),
+		"One section for each device manager. A manager is used if its section has `enabled: true`."),
 	REC_RECS(struct node_config_spec, pools.pools, "pools", REC_OPTIONAL, MAX_POOLS,
 		struct pool, &rec_pool,
-		"the pools in which devices are offered. A device is in the first one whose filter matches it, preferred ones first and then alphabetically, "
-		"or else not offered. No name, interface or PCI address may be in two pools"),
+		"The logical pools in which devices are offered. A device belongs to the first pool whose "
+		"filter matches it: preferred pools first, then in alphabetical order. A device in no pool is "
+		"not offered."),
 	REC_RECS(struct node_config_spec, pools.attributes, "deviceAttributes", REC_OPTIONAL, MAX_POOLS,
 		struct device_attributes, &rec_device_attributes,
-		"attributes for selectors and constraints, such as a rail. An entry overrides earlier ones, and the pool"),
+		"Further attributes of devices for selectors and constraints, such as a rail. The values of "
+		"an entry replace those of the pool and of earlier entries."),
 	REC_RECS(struct node_config_spec, address_pools.pools, "addressPools", REC_OPTIONAL, MAX_POOLS,
 		struct address_pool, &rec_address_pool,
-		"IP addresses for pods. A claim names a pool in interface.addressPool, and gets an address of each of its families"),
+		"The sources of IP addresses for pods. A claim names an address pool in "
+		"`interface.addressPool`, and gets an address of each of its families."),
 	REC_STRLIST(struct node_config_spec, cluster_subnets, "clusterSubnets", REC_OPTIONAL, MAX_CLUSTER_SUBNETS,
-		check_cluster_subnet, "subnets of the cluster's pods and Services, which pods keep reaching by their own interface"),
+		check_cluster_subnet,
+		"The subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, "
+		"even if a route of a claim covers them."),
 	REC_BOOL(struct node_config_spec, nodes_via_eth0, "nodesViaEth0", REC_OPTIONAL,
-		"pods reach all nodes and the API server through eth0, even if a network's subnet or routes include these addresses. Needs netclaim's operator; default false"),
+		"With `true`, pods reach all Nodes and the API server through eth0, even if a claimed "
+		"interface's subnet or routes cover their addresses. It needs netclaim's operator. The "
+		"default is `false`."),
 	REC_STR(struct node_config_spec, cluster_id, "clusterID", REC_OPTIONAL, 0, check_dns_subdomain,
-		"name from which interface.stableMAC derives addresses; default: the UID of the cluster's system namespace, or on a host its name"),
+		"A DNS name from which `interface.stableMAC` derives MAC addresses. It must be the same on "
+		"all nodes, and differ between clusters in one network. The default is the UID of the "
+		"cluster's system namespace, or on a host the host's name."),
 	REC_SUB(struct node_config_spec, taints, "deviceTaints", REC_OPTIONAL, struct device_taints,
 		&rec_device_taints,
-		"effects of the taints of devices with faults: None for no taint, NoSchedule for no further claims, NoExecute to evict pods too"));
+		"The effects of the taints of devices with faults: `None` for no taint, `NoSchedule` for no "
+		"further claims, or `NoExecute` to evict pods too."));
 
 const struct rec_desc *config_spec_table(void)
 {

@@ -90,17 +90,26 @@ bool limit_has_addresses(const struct limit *limit)
 FIELDS_OF(limit_fields){
 	REC_STRLIST(struct limit, namespaces, "namespaces", REC_CLEARS, MAX_NAMESPACES,
 		check_dns_label,
-		"namespaces that the entry is for; absent: those that no other entry names"),
+		"The namespaces to which the entry applies. By default it applies to those that no other "
+		"entry names."),
 	REC_STRLIST(struct limit, vlans, "vlans", REC_CLEARS | REC_NUMERIC, MAX_ELEMENTS,
-		check_vlans, "VLANs that a device may be in, like 100 or 200-299; 0: none"),
+		check_vlans,
+		"The VLANs in which a device may be, like `100` and `200-299`; by default all. A device "
+		"without a VLAN counts as VLAN 0, which must be listed too."),
 	REC_STRLIST(struct limit, address_pools, "addressPools", REC_CLEARS, MAX_ELEMENTS,
-		check_pool_name, "pools that a device may use; none if only subnets is set"),
+		check_pool_name,
+		"The address pools that `interface.addressPool` may name: by default all, or none if the "
+		"entry has `subnets`."),
 	REC_STRLIST(struct limit, subnets, "subnets", REC_CLEARS, MAX_ELEMENTS, check_ip_subnet,
-		"subnets that static addresses may be in; none if only addressPools is set"),
+		"The subnets in which static addresses, and the addresses of proxy neighbors, may be: by "
+		"default all, or none if the entry has `addressPools`."),
 	REC_STRLIST(struct limit, parameters, "parameters", REC_CLEARS, MAX_ELEMENTS,
-		check_path, "parameters that a claim may set, like interface.mtu"),
+		check_path,
+		"The parameters that a claim may set, like `podIfName`, `interface.mtu` or `ethtool`; by "
+		"default all."),
 	REC_STRLIST(struct limit, final, "final", REC_OPTIONAL, MAX_ELEMENTS, check_path,
-		"parameters that a claim must omit, so that the value of its class or of the pool applies"),
+		"The parameters that a claim must omit, so that the value of the class, the value of the pool "
+		"or the default applies. By default there are none."),
 };
 
 const struct strlist *limit_list(const struct limit *limit, const char *name)

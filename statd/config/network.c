@@ -172,60 +172,85 @@ static int check_parent(const char *text, struct err *err)
 RECORD(rec_network, struct network, "a network", check_network,
 	"devices, addresses and settings that pods get by one name",
 	REC_STR(struct network, name, "name", REC_REQUIRED, MAX_NAME, check_dns_label,
-		"name by which pods ask for it, also of its pool and its address pool; unique on a node"),
+		"The name by which pods ask for the network, in lowercase letters, digits and dashes. Its "
+		"pool and its address pool have this name too."),
 	REC_OBJECT(struct network, node_selector, "nodeSelector", REC_OPTIONAL,
-		"in a ClusterConfig, the nodes that get this entry: labels with their values, or matchLabels and matchExpressions; unset: all"),
+		"In a ClusterConfig: the nodes that get this entry, by default all nodes. Write either labels "
+		"with their values, as in a pod, or `matchLabels` and `matchExpressions`."),
 	REC_STRLIST(struct network, definitions, "definitions", REC_OPTIONAL, MAX_DEFINITIONS,
 		check_definition,
-		"the NetworkAttachmentDefinitions that it stands for in the annotation of Multus: NAMESPACE/NAME, or NAME for all namespaces"),
+		"NetworkAttachmentDefinitions, each as `NAMESPACE/NAME`, or as `NAME` for that name in all "
+		"namespaces. A pod that names one of them in the annotation of Multus gets this network."),
 	REC_STR(struct network, replaced_resource, "replacesResource", REC_OPTIONAL, 0,
 		check_resource_name,
-		"the resource of a device plugin that its pods request beside their annotation; the chart's admission policy removes that request"),
+		"The resource of a device plugin, such as `intel.com/sriov_netdevice`, that the network's "
+		"pods request beside their annotation of Multus. The chart's admission policy removes that "
+		"request. By default none is removed."),
 	REC_ENUM(struct network, type, "type", REC_OPTIONAL, enum network_type,
 		network_type_names,
-		"what a pod gets: by default a macvlan; an ipvlan; with bridge a veth on a bridge of the node; with sriov a VF; with nic a whole adapter; with infiniband a VF of InfiniBand and its RDMA device"),
+		"What a pod gets: `macvlan`, the default; `ipvlan`; `bridge`, a veth on an existing bridge of "
+		"the node; `sriov`, a VF; `nic`, a whole NIC; or `infiniband`, an InfiniBand VF with its RDMA "
+		"device."),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
-		"the node's interface: a name, a pattern or a MAC address. Default for macvlan and ipvlan: that of the default route"),
+		"An interface of the node, given by its name, a pattern or its MAC address. For `macvlan` and "
+		"`ipvlan` the default is the interface of the default route. The other types have no default."),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
-		"VLAN of all its pods; unset: none"),
+		"The VLAN of the network's pods, by default none. Not for `nic`. For `bridge` the bridge must "
+		"filter VLANs."),
 	REC_INT(struct network, mtu, "mtu", REC_OPTIONAL, MTU_MIN, MTU_MAX,
-		"MTU of its pods' interfaces, short for parameters.interface.mtu; at most that of the parent"),
+		"The MTU of the pods' interfaces, at most the MTU of the parent. By default netclaim sets "
+		"none."),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
-		"devices on a node, by default 64; with sriov and infiniband the VFs of each adapter, by default those that it has, or 8"),
+		"The number of devices on a node, by default 64. For `sriov` and `infiniband` it is the "
+		"number of VFs on each adapter, by default all that the adapter has, or 8. Not for `nic`."),
 	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,
-		"publish one device in place of one for each pod, which costs the control plane far less; for macvlan, ipvlan and bridge, from Kubernetes 1.36. Default: sharedNetworks"),
+		"With `true`, a node publishes one device in place of one for each pod, which costs the "
+		"control plane far less. It needs Kubernetes 1.36. Not for `sriov`, `nic` and the mode "
+		"`passthru`. The default is the value of `sharedNetworks`."),
 	REC_STR(struct network, subnet, "subnet", REC_OPTIONAL, 0, check_ip_subnet,
-		"subnet of the pods' addresses, such as 192.168.1.0/24"),
+		"The subnet from which pods get addresses, such as `192.168.1.0/24`. There is no default."),
 	REC_STR(struct network, range, "range", REC_OPTIONAL, 0, NULL,
-		"addresses for pods: 192.168.1.200-192.168.1.239, 192.168.1.200-239, a CIDR, or one address; unset: the subnet without its first and last host, where routers usually are"),
+		"The addresses for pods, written as `192.168.1.200-192.168.1.239`, as `192.168.1.200-239`, as "
+		"a CIDR or as one address. By default pods can get any address of the subnet except the "
+		"gateway, the first host address and, in IPv4, the last host address."),
 	REC_STRLIST(struct network, exclude, "exclude", REC_OPTIONAL, MAX_EXCLUDED, NULL,
-		"addresses that its pods do not get, each written as a range is"),
+		"Addresses that this network's pods do not get, each written like a `range`."),
 	REC_STR(struct network, address, "address", REC_OPTIONAL, 0, NULL,
-		"instead of range: one fixed address, such as 192.168.1.53/24, which other networks leave out"),
+		"Instead of `range`: one fixed address, such as `192.168.1.53/24`, which other networks leave "
+		"out. There is no default."),
 	REC_STR(struct network, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
-		"address of the router, for answers to other subnets and for routes that name none"),
+		"The address of the router, for answers to other subnets and for routes that name no gateway. "
+		"No pod gets it. There is no default."),
 	REC_RECS(struct network, addresses.ranges, "ranges", REC_OPTIONAL, MAX_RANGES - 1,
 		struct address_range, &rec_address_range,
-		"further ranges, such as one of IPv6 or one for a StatefulSet"),
+		"Further ranges, such as one of IPv6 or one for a StatefulSet. They are used before `subnet`."),
 	REC_BOOL(struct network, dhcp, "dhcp", REC_OPTIONAL,
-		"addresses come from the network's DHCP server, which learns the pod's name"),
+		"With `true`, addresses come from a DHCP server, which receives the pod's name as the host "
+		"name. The default is `false`."),
 	REC_ENUM(struct network, of_dhcp.host_name, "dhcpHostName", REC_OPTIONAL,
 		enum dhcp_host_name, dhcp_host_name_names,
-		"the host name that the DHCP server gets: by default the pod's name; with podAndNamespace as in db-0-shop; or none"),
+		"With `dhcp`: the host name that the server gets. It is the pod's name with `pod`, the "
+		"default, and `POD-NAMESPACE` with `podAndNamespace`."),
 	REC_ENUM(struct network, of_dhcp.client_id, "dhcpClientID", REC_OPTIONAL,
 		enum dhcp_client_id, dhcp_client_id_names,
-		"the client identifier of DHCP: by default duid; mac for a server that ignores reservations by MAC address, such as that of Windows"),
+		"With `dhcp`: the client identifier, by default `duid`. Use `mac` for a server that otherwise "
+		"ignores reservations by MAC address, such as that of Windows."),
 	REC_BOOL(struct network, router_advertisements, "routerAdvertisements", REC_OPTIONAL,
-		"false: its pods take no IPv6 address or route from a router's advertisement; default true"),
+		"With `false`, the network's pods take no IPv6 address or route from router advertisements. "
+		"The default is `true`."),
 	REC_BOOL(struct network, advertised_routes, "advertisedRoutes", REC_OPTIONAL,
-		"its pods take the routes to other IPv6 subnets that routers advertise, as Matter needs to reach a Thread network; default false"),
+		"With `true`, the network's pods take the routes to other IPv6 subnets, up to /64, from "
+		"router advertisements (RFC 4191). Matter needs them to reach a Thread network. The default "
+		"is `false`."),
 	REC_STR(struct network, address_pool, "addressPool", REC_OPTIONAL, 0, check_pool_name,
-		"addresses come from this entry of addressPools, or from this other network"),
+		"The address pool, or the other network, from which the addresses come. There is no default."),
 	ADDRESS_POOL_SHARED_FIELDS(struct network, addresses.),
 	REC_STR(struct network, mode, "mode", REC_OPTIONAL, 0, NULL,
-		"mode of macvlan or ipvlan; default bridge or l2"),
+		"For `macvlan`: `bridge`, the default, `private`, `vepa`, `source` or `passthru`. For "
+		"`ipvlan`: `l2`, the default, `l3` or `l3s`. Not for the other types."),
 	REC_BOOL(struct network, host_access, "hostAccess", REC_OPTIONAL,
-		"the node reaches its macvlan pods by their addresses; default false"),
+		"With `true`, the node can reach the network's macvlan pods at their addresses. The default "
+		"is `false`."),
 	POOL_SHARED_FIELDS);
 _Static_assert(
 	offsetof(struct network, pool) == 0, "POOL_SHARED_FIELDS has the offsets of a pool");

@@ -42,25 +42,33 @@ static int check_pf_pattern(const char *text, struct err *err)
 
 static const struct rec_field pool_filter_fields[FILTER_MAX] = {
 	[FILTER_DEVICE_MANAGERS] = FILTER_FIELD(
-		device_managers, "deviceManagers", 0, check_manager_type, "kinds of devices: dummy, sr-iov, rxQueue, macvlan"),
+		device_managers, "deviceManagers", 0, check_manager_type,
+		"Types of managers: `dummy`, `sr-iov`, `rxQueue` or `macvlan`."),
 	[FILTER_IF_NAMES] = FILTER_FIELD(
 		if_names, "ifNames", 0, check_link_pattern,
-		"names of interfaces on the host, or patterns; of functions also alternative names, of whole adapters MAC addresses"),
+		"Names of interfaces on the host, or patterns. VFs also match by their alternative names, and "
+		"whole NICs by their MAC addresses."),
 	[FILTER_PF_NAMES] = FILTER_FIELD(
 		pf_names, "pfNames", 0, check_pf_pattern,
-		"names, MAC addresses or patterns of physical functions, for all their VFs, or as pf0#0-3,7 for some. Ignored for dummies"),
+		"Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7` selects some of the "
+		"VFs of pf0. The list is ignored for dummy interfaces."),
 	[FILTER_PARENT_IF_NAMES] = FILTER_FIELD(parent_if_names, "parentIfNames", 0,
 		check_kernel_if_name,
-		"names of the parents of macvlan, ipvlan and VLAN interfaces. Ignored for VFs; other devices never match"),
+		"Names of the parents of macvlan, ipvlan and VLAN interfaces. The list is ignored for VFs and "
+		"whole NICs. Other devices never match."),
 	[FILTER_PCI_ADDRS] =
-		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_pattern, "PCI addresses, like 0000:03:00.1, or patterns"),
+		FILTER_FIELD(pci_addrs, "pciAddrs", REC_PCI_ADDR, check_pci_pattern,
+			"PCI addresses, like `0000:03:00.1`, or patterns. Dummy interfaces never match."),
 	[FILTER_VENDOR_IDS] = FILTER_FIELD(
-		vendor_ids, "vendorIDs", REC_PCI_ID, check_not_empty, "PCI vendor IDs, like 0x15b3"),
+		vendor_ids, "vendorIDs", REC_PCI_ID, check_not_empty,
+		"PCI vendor IDs, like `0x15b3`. Dummy interfaces never match."),
 	[FILTER_DEVICE_IDS] = FILTER_FIELD(
-		device_ids, "deviceIDs", REC_PCI_ID, check_not_empty, "PCI device IDs, like 0x1018"),
-	[FILTER_DRIVERS] = FILTER_FIELD(drivers, "drivers", 0, check_not_empty, "kernel drivers, like mlx5_core or vfio-pci"),
+		device_ids, "deviceIDs", REC_PCI_ID, check_not_empty,
+		"PCI device IDs, like `0x1018`. Dummy interfaces never match."),
+	[FILTER_DRIVERS] = FILTER_FIELD(drivers, "drivers", 0, check_not_empty,
+		"Kernel drivers, like `mlx5_core` or `vfio-pci`. Dummy interfaces never match."),
 	[FILTER_GROUPS] = FILTER_FIELD(groups, "groups", 0, check_dns_label,
-		"groups of macvlan, ipvlan and VLAN interfaces; other devices never match"),
+		"Values of `group` in the entries of the manager macvlan. Other devices never match."),
 };
 REC_DESC(rec_pool_filter, struct pool_filter, "a filter", pool_filter_fields, NULL,
 	"which devices are in a pool: those that every list takes");
@@ -102,37 +110,53 @@ int check_memlock(const char *text, struct err *err)
 
 static const struct rec_field pool_fields[] = {
 	REC_STR(struct pool, name, "name", REC_REQUIRED, 0, check_pool_name,
-		"unique name, at most 64 characters without a slash. DeviceClasses select devices by it, as their attribute pool"),
+		"The unique name of the pool: at most 64 characters, without a slash. DeviceClasses select "
+		"its devices by their attribute `pool`."),
 	REC_SUB(struct pool, filter, "filter", REC_OPTIONAL, struct pool_filter,
-		&rec_pool_filter, "selects the devices that every non-empty list matches; absent: none; empty: all"),
+		&rec_pool_filter,
+		"The devices of the pool: a device matches if it is in every list that is not empty. A pool "
+		"without a filter matches no device, and an empty filter matches all devices."),
 	REC_ENUM(struct pool, attach, "attach", REC_OPTIONAL, enum pool_attach, pool_attach_names,
-		"which program moves the devices into pods: netclaim, the default, or multus by a CNI plugin"),
+		"What moves the pool's devices into the pod: `netclaim`, the default, or `multus`, a CNI "
+		"plugin that Multus calls."),
 	REC_ENUM(struct pool, multus_contract, "multusContract", REC_OPTIONAL, enum multus_contract,
 		multus_contract_names,
-		"where Multus reads a device's ID: by default in attributes; with cdi, for 4.1 to 4.3, in CDI names"),
+		"Where Multus reads which device a pod has: in the `attributes` of the ResourceSlice, the "
+		"default, or for Multus 4.2.2 to 4.3 with `cdi` in the names of CDI devices."),
 	REC_STR(struct pool, extended_resource, "extendedResourceName", REC_OPTIONAL, ATTRIBUTE_MAX_BYTES, check_resource_name,
-		"that of the pool's DeviceClass. The devices get the attributes that Multus after 4.3 demands of all extended resources of a pod"),
+		"The extendedResourceName of the pool's DeviceClass. With it, the devices get the attributes "
+		"that Multus after 4.3 demands of a pod's extended resources. Not with `attach: multus`. "
+		"There is no default."),
 	REC_STRLIST(struct pool, offer, "offer", REC_OPTIONAL, 4, check_offer,
-		"what the pool offers of SR-IOV adapters; default " POOL_VIRTUAL ". With " POOL_PHYSICAL " a claim can get a whole "
-		"port while none has a VF of it; that needs the feature gate DRAPartitionableDevices. With " POOL_NICS " alone it has only whole NICs"),
+		"What the pool offers of SR-IOV adapters: a list of `virtualFunctions`, the default, "
+		"`physicalFunctions` and `infiniBandFunctions`. A pool whose list has only `nics` takes no VF "
+		"or PF. `physicalFunctions` needs the feature gate DRAPartitionableDevices."),
 	REC_STR(struct pool, driver, "driver", REC_DRIVER, 0, check_driver,
-		"the driver that each function is bound to while a claim has it"),
+		"With `vfio-pci`, each VF or whole NIC is bound to that driver while a claim has it. By "
+		"default it keeps its own driver."),
 	REC_STRLIST(struct pool, allowed_drivers, "allowedDrivers", REC_DRIVER, 1, check_driver,
-		"the drivers that a claim may ask for with its parameter driver"),
+		"If this list has `vfio-pci`, a claim may ask for that driver with its parameter `driver`. By "
+		"default the list is empty."),
 	REC_ENUM(struct pool, vfio_interface, "vfioInterface", REC_OPTIONAL, enum vfio_interface,
 		vfio_interface_names,
-		"which files of VFIO containers get: by default the group's; with cdev, /dev/iommu and the function's"),
+		"Which VFIO device files containers get: those of the `group`, the default, or with `cdev` "
+		"those for iommufd."),
 	REC_BOOL(struct pool, allow_no_iommu, "allowNoIOMMU", REC_OPTIONAL,
-		"VFIO without an IOMMU, with which a pod can write all memory; default false"),
+		"Whether a VF or NIC without an IOMMU may be bound to vfio-pci and given to containers. Such "
+		"a pod can write to all memory of the node. Only with `vfioInterface: group`. The default is "
+		"`false`."),
 	REC_BOOL(struct pool, add_vhost_mount, "addVhostMount", REC_OPTIONAL,
-		"whether containers get /dev/vhost-net and /dev/net/tun, unless their claim says otherwise"),
+		"Whether containers get /dev/vhost-net and /dev/net/tun, unless the parameter of this name is "
+		"set. The default is `false`."),
 	REC_BOOL(struct pool, rdma, "rdma", REC_OPTIONAL,
-		"whether pods get the RDMA device of their function, unless their claim says otherwise"),
+		"Whether pods get the RDMA device of their VF or NIC, unless the parameter of this name is "
+		"set. Not with `driver`. The default is `false`."),
 	REC_BOOL(struct pool, is_preferred, "preferred", REC_OPTIONAL,
-		"it takes its devices before the pools without this; default false"),
+		"With `true`, the pool takes its devices before the other pools. The default is `false`."),
 	POOL_SHARED_FIELDS,
 	REC_PACKED(struct pool, attributes, "attributes", REC_OPTIONAL,
-		"further attributes of the devices: at most 16 names, each with a text, a whole number or a boolean"),
+		"Further attributes of the pool's devices: up to 16 names, each with a text, a whole number "
+		"or a boolean."),
 };
 
 /* A claim may add what they lack, so only their spellings are checked here. */
@@ -233,9 +257,9 @@ REC_DESC(rec_pool, struct pool, "a pool", pool_fields, check_pool, "a logical po
 
 static const struct rec_field device_attributes_fields[] = {
 	REC_SUB(struct device_attributes, filter, "filter", REC_REQUIRED, struct pool_filter, &rec_pool_filter,
-		"selects the devices, as the filter of a pool does"),
+		"The devices that get the attributes, selected as by the filter of a pool."),
 	REC_PACKED(struct device_attributes, attributes, "attributes", REC_REQUIRED,
-		"at most 16 names, each with a text, a whole number or a boolean"),
+		"Up to 16 names, each with a text, a whole number or a boolean."),
 };
 
 static int check_device_attributes(const void *rec, struct err *err)

@@ -61,22 +61,31 @@ extern const struct rec_desc rec_pool;
 /* The fields that a network has too, and passes on. Its struct begins with a pool. */
 #define POOL_SHARED_FIELDS \
 	REC_STR(struct pool, resource_name, "resourceName", REC_OPTIONAL, 0, check_resource_name, \
-		"a resource like vendor.com/name, for the PCIDEVICE variables of containers. Required in a pool with \"attach: multus\": " \
-		"a NetworkAttachmentDefinition names it in its annotation k8s.v1.cni.cncf.io/resourceName"), \
+		"A resource name, like `intel.com/sriov`, after which the PCIDEVICE variables of containers " \
+		"are named. There is no default. It is required with `attach: multus`: a " \
+		"NetworkAttachmentDefinition names it in its annotation `k8s.v1.cni.cncf.io/resourceName`."), \
 	REC_STR(struct pool, memlock_limit, "memlockLimit", REC_OPTIONAL, 0, check_memlock, \
-		"RLIMIT_MEMLOCK of the containers that have one of the devices: unlimited, or a quantity like 2Gi"), \
+		"RLIMIT_MEMLOCK of the containers that have one of the devices: `unlimited`, or a quantity of " \
+		"at least `8Mi`. By default the limit is not changed."), \
 	REC_SUB(struct pool, parameters, "parameters", REC_OPTIONAL, struct device_config, &rec_parameters, \
-		"parameters as a claim has them, for the claims and classes that do not set them"), \
+		"Defaults for the parameters of the devices. The parameters of a class or claim override " \
+		"them."), \
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit, \
-		"what claims may do with the devices. The entry that names a claim's namespace applies, or else the one that names none; " \
-		"without either the claim gets no device. In an entry an absent list allows everything"), \
+		"What claims may do with the devices; by default everything. The entry that names a claim's " \
+		"namespace applies, or else the entry without `namespaces`. If both are missing, the claim is " \
+		"refused."), \
 	REC_INGRESS(struct pool, \
-		"the only connections that pods accept by these devices, as in a NetworkPolicy; empty: none; unset: all. A claim can only narrow them"), \
-	REC_EGRESS(struct pool, "the same for the connections that pods may open"), \
+		"The only connections that pods accept through these devices, as in a NetworkPolicy. An empty " \
+		"list allows none. By default all are allowed. A claim can only narrow them."), \
+	REC_EGRESS(struct pool, \
+		"The only connections that pods may open through these devices, as in a NetworkPolicy. An " \
+		"empty list allows none. By default all are allowed. A claim can only narrow them."), \
 	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL, \
-		"a device sends only from its own MAC and IP addresses, and no router advertisements or DHCP offers; default false"), \
+		"With `true`, a device sends only from its own MAC and IP addresses, and sends no router " \
+		"advertisements or DHCP offers. The default is `false`."), \
 	REC_BOOL(struct pool, mac_spoof_check, "macSpoofCheck", REC_OPTIONAL, \
-		"a device sends only from its own MAC address, with any IP address, also for a virtual machine behind it; default false")
+		"With `true`, a device sends only from its own MAC address, but with any IP address. The " \
+		"default is `false`.")
 /* GUARDS_*, or 0 if the pool allows any source. pool may be NULL. */
 int pool_guards(const struct pool *pool);
 int check_memlock(const char *text, struct err *err);

@@ -42,22 +42,30 @@ int check_address_space(const char *text, struct err *err);
 
 /* The fields that a network has too, and passes on unchanged. in: the path to the address pool in s,
  * with its dot. */
-#define ADDRESS_POOL_SHARED_FIELDS(s, in)                                                                                                                               \
-	REC_PACKED(s, in ipam, "ipam", REC_OPTIONAL,                                                                                                                    \
-		"instead of ranges: the type and settings of an IPAM plugin, as in a network of CNI. The node must run ipam-cni"),                                      \
-		REC_RECS(s, in routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,                                                                                           \
-			struct route_option, &rec_route_option,                                                                                                         \
-			"routes for pods whose claims ask for no routes"),                                                                                              \
-		REC_BOOL(s, in discovery, "discovery", REC_OPTIONAL,                                                                                                    \
-			"pods whose claims ask for no routes send IPv4 multicasts and broadcasts by this interface, as for mDNS, SSDP and Wake-on-LAN; default false"), \
-		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                                                                                   \
-			"whether other hosts are asked for an address before a pod gets it; unset: with DHCP, or if it is in a subnet of the node"),                    \
-		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                                                                                   \
-			"each node has a network of its own, so the operator gives all nodes the same ranges"),                                                         \
-		REC_INT(s, in per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,                                                                              \
-			"addresses of each family for a node when the operator divides the ranges; unset: as many as it needs"),                                        \
-		REC_BOOL(s, in reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,                                                                                 \
-			"required for the plugin whereabouts: its reconciler, which would give away the addresses of running pods, does not run"),                      \
-		REC_STR(s, in address_space, "addressSpace", REC_OPTIONAL, MAX_SPACE_NAME,                                                                              \
-			check_address_space,                                                                                                                            \
-			"a name for a separate network: it may use the same addresses as networks with another name or with none")
+#define ADDRESS_POOL_SHARED_FIELDS(s, in)                                                                       \
+	REC_PACKED(s, in ipam, "ipam", REC_OPTIONAL,                                                            \
+		"Instead of ranges: the object `ipam` of a CNI network configuration, with the `type` of an "   \
+		"IPAM plugin and the plugin's settings. The node must run netclaim-ipam-cni(8)."),              \
+		REC_RECS(s, in routes, "routes", REC_CLEARS, MAX_LINK_ROUTES,                                   \
+			struct route_option, &rec_route_option,                                                 \
+			"The routes of pods whose claims have no `routes` of their own."),                      \
+		REC_BOOL(s, in discovery, "discovery", REC_OPTIONAL,                                            \
+			"With `true`, an interface with an IPv4 address also gets routes to 224.0.0.0/4 and "   \
+			"255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`."),            \
+		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                           \
+			"Whether netclaim asks other hosts for an address before a pod gets it. By default it " \
+			"asks for addresses from DHCP, and for addresses in a subnet of the node."),            \
+		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                           \
+			"With `true`, each node has a network of its own: the operator does not divide the "    \
+			"ranges, and an overlap is not reported. The default is `false`."),                     \
+		REC_INT(s, in per_node, "addressesPerNode", REC_OPTIONAL, 1, MAX_PER_NODE,                      \
+			"How many addresses of each family the operator gives each node from the ranges. By "   \
+			"default a node's part grows with its use."),                                           \
+		REC_BOOL(s, in reconciler_disabled, "reconcilerDisabled", REC_OPTIONAL,                         \
+			"Confirms that the reconciler of whereabouts does not run in the cluster. With "        \
+			"`false`, the default, that plugin gives no address, because the reconciler would "     \
+			"free the addresses of running pods."),                                                 \
+		REC_STR(s, in address_space, "addressSpace", REC_OPTIONAL, MAX_SPACE_NAME,                      \
+			check_address_space,                                                                    \
+			"A name for a separate network, which may give out the same addresses as networks "     \
+			"with another name or with none. By default all are in one space.")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The schema of a claim's parameters that editors use, against what statd's table has, and the manual page
-against the schema."""
+"""The schema of a claim's parameters that editors use, against what statd's table has, and the manual's
+example against the schema."""
 import json
 import re
 import subprocess
@@ -109,40 +109,8 @@ def test_nothing_else_is_judged(schema, builddir):
 # --- the manual page
 
 
-SECTIONS = {"": "Parameters", "interface": "Interface", "ethtool": "Adapter", "vf": "Virtual functions"}
-
-
-def section(text, heading):
-    return re.search(rf"^## {heading}\n(.*?)(?=^#|\Z)", text, re.MULTILINE | re.DOTALL)[1]
-
-
-def names_in(record, path=""):
-    """All fields in the order of the table, as the page calls them: addresses[].peer, vrf.name."""
-    for name, field in record["properties"].items():
-        yield path + name
-        items = field.get("items", {})
-        for sub, mark in (field, "."), (items, "[]."), *((item, "[].") for item in items.get("anyOf", ())):
-            if "properties" in sub:
-                yield from names_in(sub, path + name + mark)
-
-
 def page():
     return (ROOT / "man/netclaim.5.scd").read_text().replace("\\", "")
-
-
-def test_manual_has_every_parameter(schema):
-    """And no others."""
-    parameters = parameters_of(schema)
-    top = parameters["properties"]
-    expected = {section: list(names_in(top[name])) for name, section in SECTIONS.items() if name}
-    expected["Parameters"] = list(top)
-    expected["Routing"] = [f"{name}[].{field}" for name in ("routes", "rules", "neighbors") for field in names_in(top[name]["items"])]
-    for heading, names in expected.items():
-        text = section(page(), heading)
-        heads = re.findall(r"_([\w.[\]]+)_(?=[, \n]|$)", "\n".join(re.findall(r"^_.*", text, re.MULTILINE)))
-        assert set(heads) <= set(names), heading
-        for name in names:
-            assert re.search(rf"(?<!\w)_{re.escape(name)}_(?!\w)", text), f"{heading}: {name} is missing"
 
 
 def test_example_of_the_manual(schema):

@@ -96,18 +96,11 @@ def fields_in(path, *tables):
         yield from re.findall(r'"(\w+)",\s+REC_(?:OPT|REQ|ALW)', text)
 
 
-def fields_of(schema):
-    for name, field in schema.get("items", schema).get("properties", {}).items():
-        yield name
-        yield from fields_of(field) if name not in ("parameters", "routes") else ()  # see test_schema.py
-
-
-def test_fields(builddir):
+def test_fields_of_a_claim():
     text = page("netclaim.5").replace("_", " ")
-    names = set(fields_of(json.loads(subprocess.check_output([builddir / "statctl", "schema", "config"]))))
-    names |= set(fields_in("statd/claims/claim.c", "RECORD(rec_metadata", "result_fields[]", "RECORD(rec_opaque",
-                           "RECORD(rec_claim_config", "RECORD(rec_claim_device_status"))
-    assert len(names) > 40
+    names = set(fields_in("statd/claims/claim.c", "RECORD(rec_metadata", "result_fields[]", "RECORD(rec_opaque",
+                          "RECORD(rec_claim_config", "RECORD(rec_claim_device_status"))
+    assert len(names) > 15
     assert {name for name in names if not re.search(rf"\b{name}\b", text)} == set()
 
 

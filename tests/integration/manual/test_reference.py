@@ -2,12 +2,15 @@
 """The files that scripts/reference.py writes."""
 
 import html
+import json
 import pathlib
 import re
 import subprocess
+from collections.abc import Iterator
 
 import markdown
 import pytest
+import yaml
 
 from procs import ROOT
 
@@ -22,6 +25,33 @@ def test_reference_is_current(builddir: pathlib.Path, tmp_path: pathlib.Path) ->
 
     stale = sorted(str(n) for n in written | present if text(ROOT / n) != text(tmp_path / n))
     assert not stale, "run: make manifests"
+
+
+def fields_in(record: dict, path: str) -> Iterator[tuple[str, dict, bool]]:
+    """The path and the schema of each field, and whether it is required."""
+    for inner in record, record.get("items", {}), *record.get("items", {}).get("anyOf", ()):
+        for name, field in inner.get("properties", {}).items():
+            yield f"{path}.{name}", field, name in inner.get("required", ())
+            yield from fields_in(field, f"{path}.{name}")
+
+
+def test_each_field_has_a_sentence_with_its_default(builddir: pathlib.Path) -> None:
+    def schema(*operands: str) -> dict:
+        return json.loads(subprocess.check_output([builddir / "statctl", "schema", *operands]))
+
+    fields = [*fields_in(schema("config")["properties"]["spec"], "spec")]
+    fields += fields_in(schema()["definitions"]["parameters"], "parameters")
+    assert len(fields) > 300
+    for path, field, is_required in fields:
+        assert re.fullmatch(r"[A-Z].* .*\.", field["description"]), path
+        if not is_required and field.get("type") not in ("array", "object"):
+            assert "default" in field["description"], path
+
+
+@pytest.mark.parametrize("path", sorted(ROOT.glob("k8s/crds/*.yaml")), ids=lambda path: path.stem)
+def test_texts_leave_room_in_a_crd(path: pathlib.Path) -> None:
+    """Client-side kubectl apply copies the CRD into an annotation, which holds 256 KiB."""
+    assert len(json.dumps(yaml.safe_load(path.read_text()))) < 200 * 1024
 
 
 def characters_shown(page: str) -> str:
