@@ -8,6 +8,8 @@ addresses. It must still accept all that a node accepts, so the patterns check o
 import json
 from typing import Any
 
+import chart_values
+
 Schema = dict[str, Any]
 
 ADDRESS = "([0-9]+([.][0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F:.]+)"
@@ -76,8 +78,17 @@ def formatted(value: Any, indent: str = "") -> str:
     return "{\n" + ",\n".join(members) + f"\n{indent}}}"
 
 
+def describe(schema: Schema) -> None:
+    """Gives each value its text from values.yaml."""
+    for value in chart_values.read():
+        field = schema
+        for name in value.path:
+            field = field["properties"][name]
+        field["description"] = value.text
+
+
 def updated(text: str, spec: Schema) -> str:
-    """The text of values.schema.json with the two values that follow from this spec."""
+    """The text of values.schema.json with the two values that follow from this spec, and texts."""
     schema = json.loads(text)
     networks = converted(spec["properties"]["networks"], "", FILTER_FIELDS)
     node_config = converted(spec, "", set())
@@ -85,4 +96,5 @@ def updated(text: str, spec: Schema) -> str:
     node_config["properties"]["networks"] = {}  # the value networks overrides it
     for name, part in ("networks", networks), ("nodeConfig", node_config):
         schema["properties"][name] = {"$comment": "written by make manifests"} | or_empty(part)
+    describe(schema)
     return formatted(schema) + "\n"

@@ -3,8 +3,8 @@
 """Writes the files of k8s/ that follow from statd's tables: manifests.py STATCTL DIRECTORY
 
 The custom resource definitions join "statctl schema config" with crds.yaml. Of parameters.yaml only
-the lists of names are replaced, from "statctl schema", and of values.schema.json only networks and
-nodeConfig. Fields are sorted, so the order of a table's rows changes no file.
+the lists of names are replaced, from "statctl schema", and of values.schema.json only networks,
+nodeConfig and the descriptions. Fields are sorted, so the order of a table's rows changes no file.
 """
 
 import json

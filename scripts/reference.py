@@ -6,7 +6,7 @@ BUILD has the programs. DIRECTORY is the top of the repository, or a directory f
 
 The manual pages in man/ say where each generated list stands, see man_lists.py. This script fills
 those lists, collects them by subject in docs/reference, and converts each manual page to Markdown
-in docs/reference/man.
+in docs/reference/man. It also writes the page of the chart's values.
 """
 
 import itertools
@@ -14,6 +14,7 @@ import pathlib
 import sys
 from collections.abc import Callable, Iterator
 
+import chart_values
 from man_lists import Entry, ManList, lists_in, with_lists
 from man_markdown import Converter, page_as_markdown
 from reference_fields import Fields
@@ -88,6 +89,8 @@ def files(build: pathlib.Path) -> dict[str, str]:
         lists = [one for one in lists if one not in own]
         text = "\n\n".join([f"# {title}", introduction, *sections_of(pages, own)])
         found[f"docs/reference/{file}.md"] = NOTICE.format("the code and man/") + f"{text}\n"
+    notice = NOTICE.format("k8s/values.yaml")
+    found["docs/reference/chart-values.md"] = notice + chart_values.as_markdown()
     return found
 
 

@@ -48,6 +48,16 @@ def test_each_field_has_a_sentence_with_its_default(builddir: pathlib.Path) -> N
             assert "default" in field["description"], path
 
 
+def test_each_value_of_the_chart_is_in_the_reference() -> None:
+    schema = json.loads((ROOT / "k8s/values.schema.json").read_text())
+    del schema["properties"]["global"]  # Helm's own
+    for name in "networks", "nodeConfig", "imagePullSecrets", "resources", "extraArgs":
+        schema["properties"][name] = {}  # their texts say what is below them
+    page = (ROOT / "docs/reference/chart-values.md").read_text()
+    listed = re.findall(r"^#+ `(.*)`$", page, re.MULTILINE)
+    assert sorted(listed) == sorted(path[1:] for path, _, _ in fields_in(schema, ""))
+
+
 @pytest.mark.parametrize("path", sorted(ROOT.glob("k8s/crds/*.yaml")), ids=lambda path: path.stem)
 def test_texts_leave_room_in_a_crd(path: pathlib.Path) -> None:
     """Client-side kubectl apply copies the CRD into an annotation, which holds 256 KiB."""
