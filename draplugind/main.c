@@ -8,10 +8,10 @@
 static const struct cli_option cli_options[] = {
 	DAEMON_OPTIONS(struct draplugind_options, base),
 	{CLI_OPTION(struct draplugind_options, user, "user", CLI_TEXT, "USER[:GROUP]",
-		"become this user, by name or number")},
+		"run as this user, by name or number")},
 	STATD_CLIENT_OPTIONS(struct draplugind_options, statd),
 	{CLI_OPTION(struct draplugind_options, kubelet_dir, "kubelet-dir", CLI_PATH, "DIR",
-		"the kubelet's root directory, called as the kubelet calls it")},
+		"the kubelet's root directory, by the path that the kubelet uses")},
 	{CLI_OPTION(struct draplugind_options, cdi_dir, "cdi-dir", CLI_PATH, "DIR",
 		"where the container runtime reads CDI specifications")},
 	{CLI_OPTION(struct draplugind_options, devinfo_dir, "devinfo-dir", CLI_PATH, "DIR",
@@ -19,7 +19,7 @@ static const struct cli_option cli_options[] = {
 	{CLI_OPTION(struct draplugind_options, sysfs_root, "sysfs-root", CLI_PATH, "DIR",
 		"where the files of devices are looked up")},
 	{CLI_OPTION(struct draplugind_options, drain_s, "drain", CLI_UINT, "SECONDS",
-		"on SIGTERM have the devices withdrawn, and serve the kubelet so much longer"),
+		"on SIGTERM, keep serving the kubelet for this long"),
 		.max = DRAIN_MAX_S},
 };
 

@@ -6,11 +6,11 @@ static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct ipam_cni_options, base),
 	STATD_CLIENT_OPTIONS(struct ipam_cni_options, statd),
 	{CLI_OPTION(struct ipam_cni_options, dirs.plugins, "plugin-dir", CLI_PATHS, "DIR",
-		"where plugins are; may be given several times")},
+		"a directory of plugins; may be given several times")},
 	{CLI_OPTION(struct ipam_cni_options, dirs.data, "plugin-data-dir", CLI_PATHS, "DIR",
-		"where plugins may write; may be given several times")},
+		"a directory in which plugins may write; may be given several times")},
 	{CLI_OPTION(struct ipam_cni_options, records_dir, "records-dir", CLI_PATH, "DIR",
-		"of the records of addresses in use; must survive a reboot")},
+		"the directory of the records of addresses in use, which must survive a reboot")},
 };
 
 static const struct cli cli = {

@@ -6,7 +6,7 @@ static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct ipam_dhcp_options, base),
 	STATD_CLIENT_OPTIONS(struct ipam_dhcp_options, statd),
 	{CLI_OPTION(struct ipam_dhcp_options, user, "user", CLI_TEXT, "USER[:GROUP]",
-		"become this user, by name or number")},
+		"run as this user, by name or number")},
 };
 
 static const struct cli cli = {

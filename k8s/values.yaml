@@ -144,7 +144,7 @@ parametersPolicy: false
 # By container (operatord, statd, draplugind, nrihookd, netnsd, dmgr-dummy, dmgr-sriov, dmgr-rxqueue, dmgr-macvlan, ipam-cni, ipam-dhcp, netnsd-dhcp).
 resources: {}
 
-# Lists of options that are added to the command lines, by container as in `resources`.
+# Lists of options that are added to the command lines, by container as in `resources`. See docs/reference/options.md.
 extraArgs: {}
 
 # The labels of the nodes on which netclaim's own pods run; a network has its own `nodeSelector`. By default the pods run on all

@@ -38,21 +38,29 @@ While statd is down or the manager is not enabled, dmgr-dummy keeps trying to re
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number. The manager does not accept
-	a statd that runs as another user. The default is _netclaim_.
+; begin list: options dmgr-dummy
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _manager.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	The manager does not accept a statd that runs as another user.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # CLAIM PARAMETERS
 

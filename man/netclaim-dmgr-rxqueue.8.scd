@@ -126,26 +126,35 @@ dmgr-rxqueue never notices these changes:
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number. The daemon refuses a
-	statd that runs as another user. The default is _netclaim_.
-
-*--sysfs-root*=_DIR_
-	The host's sysfs, which the daemon opens once, at startup. In a container that has
-	the host's sysfs at _/host/sys_, the default is _/host/sys_. Otherwise the default is
-	_/sys_.
+; begin list: options dmgr-rxqueue
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _manager.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	The daemon refuses a statd that runs as another user.
+
+*--sysfs-root*=_DIR_
+	Where the host's sysfs is. The default is _/sys_.
+
+	The daemon opens it once, at startup. In a container that has the host's sysfs at _/host/sys_, the
+	default is _/host/sys_.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # ATTRIBUTES
 

@@ -37,56 +37,66 @@ affected. At most 2048 claims can be in progress at the same time.
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _front.sock_. The default is _/run/netclaim_.
-
-*--user*=_USER_[:_GROUP_]
-	Run as this user, by name or number. The default is _netclaim-dra_. Has no effect
-	unless draplugind is started as root. If _netclaim-dra_ does not exist, draplugind logs a
-	warning and uses 801 as user and group ID, as in the container image.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user and group of *netclaim-statd*(8), by name or number. draplugind does not accept
-	a statd that runs as another user. draplugind joins the group in order to connect to
-	_front.sock_. If statd runs with *--front-group*, specify that group here. The default
-	is _netclaim_.
-
-*--kubelet-dir*=_DIR_
-	The kubelet's root directory, which must exist. Use the same path as the kubelet does,
-	because draplugind tells the kubelet and the container runtime the paths of sockets and
-	files below it. The default is _/var/lib/kubelet_.
-
-*--cdi-dir*=_DIR_
-	The directory from which the container runtime reads CDI specifications; it is
-	created if it is missing. The default is _/var/run/cdi_.
-
-*--devinfo-dir*=_DIR_
-	The directory in which Multus looks for DeviceInfo files. It must exist if a pool of the
-	configuration has _attach: multus_. The default is
-	_/var/run/k8s.cni.cncf.io/devinfo/dp_.
-
-*--sysfs-root*=_DIR_
-	The sysfs in which draplugind looks up the device files of VFs and NICs. The default is
-	_/sys_.
-
-*--drain*=_SECONDS_
-	On SIGTERM, keep serving the kubelet for this many seconds, so that pods that are
-	already scheduled to the node can start. statd withdraws the node's devices from the
-	scheduler at once. New pods then go to other nodes, or wait only until draplugind has
-	registered again. Without this option, a pod can reach the node while the driver is
-	missing, and the kubelet then retries only after 60 to 90 seconds.
-
-	Meanwhile *statctl status* shows the state _draining_. If statd runs with
-	*--withdraw-after=0*, the devices stay offered. The maximum is 15. The default is 0.
+; begin list: options draplugind
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--user*=_USER_[:_GROUP_]
+	Run as this user, by name or number. The default is _netclaim-dra_.
+
+	The option has no effect unless draplugind is started as root. If _netclaim-dra_ does not exist, draplugind logs a
+	warning and uses 801 as user and group ID, as in the container image.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _front.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	draplugind does not accept a statd that runs as another user. draplugind joins the group in order to
+	connect to _front.sock_. If statd runs with *--front-group*, specify that group here.
+
+*--kubelet-dir*=_DIR_
+	The kubelet's root directory, by the path that the kubelet uses. The default is _/var/lib/kubelet_.
+
+	The directory must exist. Use the same path as the kubelet does, because draplugind tells the kubelet
+	and the container runtime the paths of sockets and files below it.
+
+*--cdi-dir*=_DIR_
+	Where the container runtime reads CDI specifications. The default is _/var/run/cdi_.
+
+	The directory is created if it is missing.
+
+*--devinfo-dir*=_DIR_
+	Where Multus reads DeviceInfo files. The default is _/var/run/k8s.cni.cncf.io/devinfo/dp_.
+
+	It must exist if a pool of the configuration has _attach: multus_.
+
+*--sysfs-root*=_DIR_
+	Where the files of devices are looked up. The default is _/sys_.
+
+*--drain*=_SECONDS_
+	On SIGTERM, keep serving the kubelet for this long. The range is 0 to 15. The default is 0.
+
+	Pods that are already scheduled to the node can start in this time. statd withdraws the node's devices
+	from the scheduler at once. New pods then go to other nodes, or wait only until draplugind has
+	registered again. Without this option, a pod can reach the node while the driver is missing, and the
+	kubelet then retries only after 60 to 90 seconds.
+
+	Meanwhile *statctl status* shows the state _draining_. If statd runs with
+	*--withdraw-after=0*, the devices stay offered.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # FILES
 

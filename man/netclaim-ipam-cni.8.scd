@@ -36,33 +36,44 @@ waits, and the plugin is called again.
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
-
-*--plugin-dir*=_DIR_
-	A directory of plugins. The option can be given several times; the first directory
-	that has the plugin is used. By default these are _/opt/cni/bin_ and _/usr/lib/cni_.
-
-*--plugin-data-dir*=_DIR_
-	A directory in which plugins may write. The option can be given several times. By
-	default it is _/var/lib/cni_. A directory that does not exist is created.
-
-*--records-dir*=_DIR_
-	The directory of the records of addresses in use, which must survive a reboot. The
-	default is _/var/lib/netclaim/ipam-cni_.
+; begin list: options ipam-cni
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _manager.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	A statd of another user is not accepted.
+
+*--plugin-dir*=_DIR_
+	A directory of plugins; may be given several times.
+
+	The first directory that has the plugin is used. By default the directories are _/opt/cni/bin_ and
+	_/usr/lib/cni_.
+
+*--plugin-data-dir*=_DIR_
+	A directory in which plugins may write; may be given several times.
+
+	By default it is _/var/lib/cni_. A directory that does not exist is created.
+
+*--records-dir*=_DIR_
+	The directory of the records of addresses in use, which must survive a reboot. The default is
+	_/var/lib/netclaim/ipam-cni_.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # SIGNALS
 

@@ -107,26 +107,35 @@ drops the substitute's messages. In both cases the request fails with the same m
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _front.sock_. The default is _/run/netclaim_.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number; a statd of another user
-	is not accepted. The default is _netclaim_.
-
-*--user*=_USER_[:_GROUP_]
-	The user to change to at startup, by name or number. Has no effect unless ipam-dhcp is
-	started as root. If you choose another user, also name it in statd's option
-	*--ipam-dhcp-user*. The default is _netclaim-dhcp_.
+; begin list: options ipam-dhcp
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _front.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	A statd of another user is not accepted.
+
+*--user*=_USER_[:_GROUP_]
+	Run as this user, by name or number. The default is _netclaim-dhcp_.
+
+	The option has no effect unless ipam-dhcp is started as root. If you choose another user, also name it in statd's
+	option *--ipam-dhcp-user*.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # SIGNALS
 

@@ -35,33 +35,43 @@ so these tasks delay no pod. netnsd refuses to work in the host's own namespace.
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _manager.sock_. The default is _/run/netclaim_.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user that *netclaim-statd*(8) runs as, by name or number. netnsd does not accept a
-	statd that runs as another user. The default is _netclaim_.
-
-*--proc-sys-net-dir*=_DIR_
-	The directory _sys/net_ of a writable procfs. In an unprivileged container _/proc/sys_
-	is read-only, so mount the host's directory into the container and name it here. The
-	directory always shows the sysctls of the network namespace of the process that opens
-	it. The default is _/proc/sys/net_.
-
-*--dhcp*
-	Serve only *netclaim-ipam-dhcp*(8): open packet sockets for it, and create the
-	namespaces in which it requests leases. Run this as a second process, in addition to a
-	netnsd without the option. The first netnsd passes no packet socket to another process.
-	_netclaim-netnsd-dhcp.service_ runs the second process.
+; begin list: options netnsd
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _manager.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	netnsd does not accept a statd that runs as another user.
+
+*--proc-sys-net-dir*=_DIR_
+	The directory sys/net of a writable procfs. The default is _/proc/sys/net_.
+
+	In an unprivileged container _/proc/sys_ is read-only, so mount the host's directory into the container
+	and name it here. The directory always shows the sysctls of the network namespace of the process that
+	opens it.
+
+*--dhcp*
+	Serve only ipam-dhcp: open packet sockets, beside a netnsd without this option.
+
+	netnsd then also creates the namespaces in which *netclaim-ipam-dhcp*(8) requests leases. Run this as a
+	second process, in addition to a netnsd without the option. The first netnsd passes no packet socket to
+	another process. _netclaim-netnsd-dhcp.service_ runs the second process.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # SIGNALS
 

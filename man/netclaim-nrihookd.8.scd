@@ -106,69 +106,83 @@ The second pod that uses a claim
 
 # OPTIONS
 
-*--runtime-dir*=_DIR_
-	The directory of statd's _front.sock_. The default is _/run/netclaim_.
-
-*--state-dir*=_DIR_
-	The path under which nrihookd sees statd's state directory, see the same option of
-	*netclaim-statd*(8). nrihookd needs permission to search this directory and its
-	subdirectory _pods_. The default is _state_ in the directory of *--runtime-dir*.
-
-*--user*=_USER_[:_GROUP_]
-	Run as this user, by name or number. The default is _netclaim-nri_. Has no effect
-	unless nrihookd is started as root. If _netclaim-nri_ does not exist, nrihookd logs a
-	warning and uses 802 as user and group ID, as in the container image.
-
-*--statd-user*=_USER_[:_GROUP_]
-	The user and group of *netclaim-statd*(8), by name or number. nrihookd does not accept a
-	statd that runs as another user. nrihookd joins the group in order to connect to
-	_front.sock_ and to search the state directory. If statd runs with *--front-group*,
-	specify that group here. The default is _netclaim_.
-
-*--kubelet-dir*=_DIR_
-	The kubelet's root directory, the same as for *netclaim-draplugind*(8). nrihookd
-	recognises a container with a claim because the container mounts files from below this
-	directory. nrihookd itself opens nothing in it. The default is _/var/lib/kubelet_.
-
-*--nri-socket*=_PATH_
-	The socket on which the container runtime accepts NRI plugins. The default is
-	_/var/run/nri/nri.sock_.
-
-*--nri-index*=_NN_
-	Two digits that determine the order in which the runtime calls its plugins. The
-	default is 00.
-
-*--netns-dir*=_DIR_
-	The directory in which nrihookd opens network namespaces. nrihookd takes the last
-	component of the path that the runtime reports, and looks it up here. It cannot open
-	namespaces in any other directory. Use this option if the runtime does not use
-	_/run/netns_, or if nrihookd's container has the runtime's directory mounted at another
-	path. That mount needs HostToContainer propagation.
-
-*--on-attach-failure*=_ACTION_
-	What happens to a pod whose devices cannot be attached. With *refuse*, nrihookd refuses
-	the pod's sandbox or containers as described above. With *log*, the pod starts without
-	its devices, and nrihookd logs an error with the pod, the sandbox and the reason. The
-	default is _refuse_.
-
-*--sandboxed-handlers*=_PATTERNS_
-	The handlers of the RuntimeClasses whose sandboxes have their own network stack. Write
-	shell patterns, separated by commas. An empty value matches no handler. The default is
-	_runsc\*,gvisor\*,kata\*_.
-
-*--without-multus*
-	Multus does not run on the node, so refuse a pod that lacks an interface of its annotation
-	_k8s.v1.cni.cncf.io/networks_. The chart sets this option if _multusAnnotation_ is enabled
-	without _besideMultus_.
+; begin list: options nrihookd
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
+*--state-dir*=_DIR_
+	The state directory of statd, if not "state" in the runtime directory.
+
+	This is the path under which nrihookd sees the directory of the same option of *netclaim-statd*(8).
+	nrihookd needs permission to search this directory and its subdirectory _pods_. The default is _state_
+	in the directory of *--runtime-dir*.
+
+*--user*=_USER_[:_GROUP_]
+	Run as this user, by name or number. The default is _netclaim-nri_.
+
+	The option has no effect unless nrihookd is started as root. If _netclaim-nri_ does not exist, nrihookd logs a
+	warning and uses 802 as user and group ID, as in the container image.
+
+*--runtime-dir*=_DIR_
+	The directory of statd's sockets. The default is _/run/netclaim_.
+
+	The daemon connects to _front.sock_ there.
+
+*--statd-user*=_USER_[:_GROUP_]
+	The user that statd runs as, by name or number. The default is _netclaim_.
+
+	nrihookd does not accept a statd that runs as another user. nrihookd joins the group in order to connect
+	to _front.sock_ and to search the state directory. If statd runs with *--front-group*, specify that
+	group here.
+
+*--kubelet-dir*=_DIR_
+	The kubelet's root directory, by the path that draplugind uses. The default is _/var/lib/kubelet_.
+
+	nrihookd recognises a container with a claim because the container mounts files from below this
+	directory. nrihookd itself opens nothing in it.
+
+*--nri-socket*=_PATH_
+	Where the container runtime listens for NRI plugins. The default is _/var/run/nri/nri.sock_.
+
+*--nri-index*=_NN_
+	Two digits that determine the order in which the runtime calls its plugins. The default is 00.
+
+*--netns-dir*=_DIR_
+	The runtime's directory of network namespaces, if not /run/netns.
+
+	nrihookd takes the last component of the path that the runtime reports, and looks it up here. It cannot
+	open namespaces in any other directory. Use this option if the runtime does not use _/run/netns_, or if
+	nrihookd's container has the runtime's directory mounted at another path. That mount needs
+	HostToContainer propagation.
+
+*--on-attach-failure*=_ACTION_
+	What becomes of a pod whose devices cannot be attached: refuse or log. The default is _refuse_.
+
+	With *refuse*, nrihookd refuses the pod's sandbox or containers as described above. With *log*, the pod
+	starts without its devices, and nrihookd logs an error with the pod, the sandbox and the reason.
+
+*--sandboxed-handlers*=_PATTERNS_
+	The runtime handlers whose sandboxes have their own network stack. The default is
+	_runsc\*,gvisor\*,kata\*_.
+
+	These are the handlers of RuntimeClasses. Write shell patterns, separated by commas. An empty value
+	matches no handler.
+
+*--without-multus*
+	Refuse a pod that lacks an interface of its annotation k8s.v1.cni.cncf.io/networks.
+
+	Use it if Multus does not run on the node. The chart sets this option if _multusAnnotation_ is enabled
+	without _besideMultus_.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # SIGNALS
 

@@ -237,98 +237,130 @@ refusal.
 
 # OPTIONS
 
+; begin list: options operatord
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+*-l*, *--log-level*=_LEVEL_
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
 *--kubeconfig*=_FILE_
-	How to connect to the API server, as for *netclaim-statd*(8). Without it operatord
-	uses the service account of its container.
+	How to connect to the API server; by default as a container of the cluster.
+
+	The file is as for *netclaim-statd*(8). Without it operatord uses the service account of its container.
 
 *--kube-context*=_NAME_
-	The context of the kubeconfig, instead of its current one.
+	Use this context of the kubeconfig instead of its current one.
 
 *--service-account-dir*=_DIR_
 	The directory of the container's token and certificate authority. The default is
 	_/var/run/secrets/kubernetes.io/serviceaccount_.
 
 *--max-unavailable*=_NUMBER_
-	How many nodes of a ClusterConfig may be busy with a changed configuration at the same
-	time, or a percentage of its nodes, rounded up. The default is _10%_.
+	How many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage. The
+	default is _10%_.
+
+	A percentage is of the ClusterConfig's nodes, and is rounded up.
 
 *--deadline*=_SECONDS_
-	How long a node may take to run a changed configuration. Then the change stops, until
-	the node runs it. The default is _600_.
+	How long a node may take to run a changed configuration before the others have to wait. The range is 1
+	to 86400. The default is 600.
+
+	After this time the change stops, until the node runs it.
 
 *--silence*=_SECONDS_
-	How long to wait for a node that has never reported whether it runs its configuration.
-	The default is _60_.
+	How long to wait for a node that never reports whether it runs its configuration. The range is 0 to
+	86400. The default is 60.
 
 *--address-hold*=_SECONDS_
-	How long a deleted node keeps its addresses if pods may still have them. The default is
-	_86400_.
+	How long a deleted node keeps its addresses if pods may still have them. The range is 0 to 31536000. The
+	default is 86400.
 
 *--lease-namespace*=_NAME_
-	The namespace of the Lease and of the ConfigMap. The default is _kube-system_.
+	The namespace of the Lease that elects the leader, and of the ConfigMap of addresses. The default is
+	_kube-system_.
 
 *--lease-duration*=_SECONDS_
-	How long another operator waits after the last sign of the leader before it takes over.
-	All operators of a cluster must use the same value. The default is _15_.
+	How long another operator waits before it takes over. The range is 3 to 3600. The default is 15.
+
+	The time counts from the last sign of the leader. All operators of a cluster must use the same value.
 
 *--user*=_USER_[:_GROUP_]
-	Change to this user, by name or number, if operatord is started as root. The default is
-	_netclaim_.
+	Run as this user, by name or number. The default is _netclaim_.
+
+	The option has no effect unless operatord is started as root.
 
 *--metrics-address*=_ADDRESS_
-	Serve metrics for Prometheus at _/metrics_, and _ok_ at _/healthz_ while the process works.
-	_ADDRESS_ is a numeric address with a port, _[ADDRESS]:PORT_ for IPv6, or _unix:PATH_.
-	_[::]:PORT_ accepts IPv4 and IPv6, and also works on a kernel without IPv6.
+	Serve metrics and /healthz at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH.
+
+	Prometheus reads _/metrics_, and _/healthz_ returns _ok_ while the process works. _ADDRESS_ is a numeric
+	address with a port, _[ADDRESS]:PORT_ for IPv6, or _unix:PATH_. _[::]:PORT_ accepts IPv4 and IPv6, and
+	also works on a kernel without IPv6.
 
 *--multus-pods*
-	Give no node an address that the annotation _k8s.v1.cni.cncf.io/network-status_ of a running pod of
-	Multus lists. That needs the permissions in _k8s/operator/multus-pods.yaml_. The chart adds both while a
-	network has _definitions_. A range with _nodeLocal_ is not divided, so this option does not protect it.
+	Give no node an address that the annotation network-status of a pod of Multus lists.
+
+	The annotation is _k8s.v1.cni.cncf.io/network-status_, and only running pods count. The option needs the
+	permissions in _k8s/operator/multus-pods.yaml_. The chart adds both while a network has _definitions_. A
+	range with _nodeLocal_ is not divided, so this option does not protect it.
 
 *--names*
-	Write the EndpointSlices of annotated Services instead of the configurations of nodes; see
-	*NAMES*. The options for rollouts and addresses then have no effect.
+	Write the EndpointSlices of annotated Services, instead of the configurations of nodes.
+
+	See *NAMES*. The options for rollouts and addresses then have no effect.
+
+*--names-driver*=_NAME_
+	With *--names*: the driver whose devices are listed, and the prefix of the annotations. The default is
+	_networkdriver.cilium.io_.
+
+	This is the _driverName_ of the nodes.
 
 *--network-status*
-	Write the annotation _k8s.v1.cni.cncf.io/network-status_ of pods instead of the configurations of
-	nodes; see *NETWORK STATUS*. The options for rollouts and addresses then have no effect. Not with
-	*--names*.
+	Write Multus's annotation network-status on pods, instead of the configurations of nodes.
+
+	The annotation is _k8s.v1.cni.cncf.io/network-status_; see *NETWORK STATUS*. The options for rollouts
+	and addresses then have no effect. Not with *--names*.
 
 *--network-status-driver*=_NAME_
-	With *--network-status*: the _driverName_ of the nodes. The default is _networkdriver.cilium.io_.
+	With *--network-status*: the driver that attaches the networks. The default is
+	_networkdriver.cilium.io_.
+
+	This is the _driverName_ of the nodes.
 
 *--without-multus*
-	With *--network-status*: add the driver to the annotation _required-plugins.noderesource.dev_ of each pod
-	that has Multus's annotation but no networks from netclaim. A runtime whose default validator is on then
-	starts such a pod only while *netclaim-nrihookd*(8) can check it. The chart sets this option with
+	With *--network-status*: make the pods that Multus has left require nrihookd.
+
+	operatord adds the driver to the annotation _required-plugins.noderesource.dev_ of each pod that has
+	Multus's annotation but no networks from netclaim. A runtime whose default validator is on then starts
+	such a pod only while *netclaim-nrihookd*(8) can check it. The chart sets this option with
 	_besideMultus: false_.
 
 *--wait-applied*=_SECONDS_
-	Write nothing. Wait at most this long until each node runs its NodeConfig, print the nodes
-	that do not and why, and exit. A refusal ends the wait at once. Nodes that have never reported, or
-	that only lack addresses or a network, are printed but cause no failure. *helm test* runs this.
+	Write nothing: wait until the nodes run their configurations, print the result and exit. The range is 1
+	to 86400.
+
+	operatord waits at most this long until each node runs its NodeConfig, and prints the nodes that do not
+	and why. A refusal ends the wait at once. Nodes that have never reported, or that only lack addresses or
+	a network, are printed but cause no failure. *helm test* runs this.
 
 *--cluster-config*=_NAME_
-	With *--wait-applied*: this ClusterConfig must also exist, be rolled out, and run on at least
-	one node, and a selected node must offer each network. Nodes that are not Ready cause no failure.
+	With *--wait-applied*: also wait until this ClusterConfig is rolled out.
+
+	The ClusterConfig must exist and run on at least one node, and a selected node must offer each network.
+	Nodes that are not Ready cause no failure.
 
 *--then-status*
-	With *--wait-applied*: after a success, run *statctl status* from _PATH_, and exit with its status.
-	statctl waits up to a minute for this node to serve claims, and runs as the user who started
-	operatord.
+	With *--wait-applied*: after a success, run statctl status for this node.
 
-*--names-driver*=_NAME_
-	With *--names*: the _driverName_ of the nodes, which is also the prefix of the annotations.
-	The default is _networkdriver.cilium.io_.
-
-*-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	operatord runs *statctl status* from _PATH_, and exits with its status. statctl waits up to a minute for
+	this node to serve claims, and runs as the user who started operatord.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # METRICS
 

@@ -63,48 +63,61 @@ the new command.
 
 # OPTIONS
 
+; begin list: options netclaim-run
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
 *--network*=_NETWORK_
-	Get one device of this network or pool. Repeat the option to get several devices. All
-	*--network* options together form one claim without parameters, which has one request for
-	each option, in the order given. This claim comes after the claims of *--claim*. If the
-	name is unknown, the error message lists the existing networks.
+	Get a device of this network or pool; may be given several times.
+
+	All *--network* options together form one claim without parameters, which has one request for each
+	option, in the order given. This claim comes after the claims of *--claim*. If the name is unknown, the
+	error message lists the existing networks.
 
 *-c*, *--claim*=_FILE_
-	Get the devices of the ResourceClaim or ResourceClaimTemplate in this YAML or JSON file.
-	Give the option once for each claim, at most 16 times.
+	A ResourceClaim or ResourceClaimTemplate; may be given several times.
+
+	The file is YAML or JSON. Give the option once for each claim, at most 16 times.
 
 *-n*, *--netns*=_NAME_
-	Attach the devices to this existing network namespace, and run the command there. _NAME_
-	is a name from *ip-netns*(8), or a path if it contains a slash.
+	Attach the devices to this network namespace, a name of *ip-netns*(8) or a path, instead of a new one.
+
+	The namespace must exist, and the command runs there. _NAME_ is a path if it contains a slash.
 
 *--name*=_NAME_
-	Set the name under which the command appears in messages and in *statctl*(1). The name may
-	contain lower-case letters, digits and dashes. In a network, the MAC address and the DHCP
-	host name are derived from this name.
+	The name for statctl and for the identity in a network, by default the command's.
+
+	The command appears under this name in messages and in *statctl*(1). The name may contain lower-case
+	letters, digits and dashes. In a network, the MAC address and the DHCP host name are derived from this
+	name.
 
 	With *--network*, the default is the base name of the command, such as _ping_. If there is
 	no command, it is the base name of *--netns*. Without *--network*, the default is _run-_
 	followed by the base name of the command, such as _run-ping_.
 
 *-q*, *--quiet*
-	Do not print the devices to standard error.
+	Do not print the devices.
+
+	Without this option they are printed to standard error.
 
 *--wait*=_SECONDS_
-	Wait at most this long for statd and the device managers to become ready. The default
-	is 30. The limit no longer applies once statd has begun to prepare the devices. Getting a
-	DHCP lease, for example, can take 38 seconds.
+	How long to wait for statd and its managers. The range is 0 to 3600. The default is 30.
+
+	The limit no longer applies once statd has begun to prepare the devices. Getting a DHCP lease, for
+	example, can take 38 seconds.
 
 *--runtime-dir*=_DIR_
-	The directory with statd's sockets. The default is _/run/netclaim_.
+	The directory of statd's sockets. The default is _/run/netclaim_.
 
-*--statd-user*=_USER[:GROUP]_
+*--statd-user*=_USER_[:_GROUP_]
 	The user that statd runs as, by name or number. The default is _netclaim_.
 
 *-h*, *--help*
-	Show a summary of the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # ENVIRONMENT
 

@@ -36,37 +36,51 @@ statd can run in a runtime directory.
 
 # OPTIONS
 
+; begin list: options statd
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+*-l*, *--log-level*=_LEVEL_
+	The least severe level to log: error, warn, info or debug. The default is _info_.
+
 *--config*=_FILE_
-	Read the node's configuration, a CiliumNetworkDriverNodeConfig in YAML or JSON, from
-	this file instead of the API server. It is read once: restart statd after a change.
+	Read the node's CiliumNetworkDriverNodeConfig from this YAML or JSON file instead of the API server.
+
+	It is read once: restart statd after a change.
 
 *--check*
-	Check the file of *--config*, and with *--claims-dir* also the claims, and exit. statd
-	prints every mistake to standard error, with file, line and field. The exit status is 0
-	if there is no mistake, and 1 otherwise. A problem that would not keep statd from
-	running is printed as a warning. Mistakes that involve several fields, such as two pools
-	with the same name, are found only when each field is valid by itself. The option
-	changes nothing, so you can use it while statd runs, and as any user who can read the
-	files.
+	Report all mistakes in the files of *--config* and *--claims-dir*, and exit.
+
+	statd prints every mistake to standard error, with file, line and field. The exit status is 0 if there
+	is no mistake, and 1 otherwise. A problem that would not keep statd from running is printed as a
+	warning. Mistakes that involve several fields, such as two pools with the same name, are found only when
+	each field is valid by itself. The option changes nothing, so you can use it while statd runs, and as
+	any user who can read the files.
 
 *--node-name*=_NAME_
-	The name of the Node, which is also the name of the node's configuration in the cluster.
-	With *--config* this option is optional, and the name in the file is used. If the option
-	and the file have different names, statd refuses the file.
+	The name of the Node; a configuration for another node is refused.
+
+	This is also the name of the node's configuration in the cluster. With *--config* this option is
+	optional, and the name in the file is used. If the option and the file have different names, statd
+	refuses the file.
 
 *--claims-dir*=_DIR_
-	Read ResourceClaims from this directory instead of the API server. statd writes the
-	status of a claim beside its file, and the offered devices to _resourceslices.json_.
+	Read ResourceClaims from this directory instead of the API server.
+
+	statd writes the status of a claim beside its file, and the offered devices to _resourceslices.json_.
 	The user of *--user* must have write permission.
 
 *--standalone*
-	Run on a host without a kubelet, and serve *netclaim-run*(1). *statctl status* then does
-	not expect draplugind and nrihookd. This option needs *--config* and *--claims-dir*.
+	Serve netclaim-run on a host without a kubelet.
+
+	*statctl status* then does not expect draplugind and nrihookd. This option needs *--config* and
+	*--claims-dir*.
 
 *--kubeconfig*=_FILE_
-	A kubeconfig, as for *kubectl*. It contains the server, the certificate authority, and a
-	token, a token file or a client certificate. Without this option, statd connects as a
-	pod does, with _KUBERNETES_SERVICE_HOST_ and the service account's directory.
+	How to connect to the API server; by default as a container of the cluster.
+
+	The file is a kubeconfig, as for *kubectl*. It contains the server, the certificate authority, and a
+	token, a token file or a client certificate. Without this option, statd connects as a pod does, with
+	_KUBERNETES_SERVICE_HOST_ and the service account's directory.
 
 	statd reads the kubeconfig once, before it changes its user. So restart statd after you
 	change data in the kubeconfig itself, such as _token_ or _client-certificate-data_.
@@ -81,43 +95,56 @@ statd can run in a runtime directory.
 	Use this context of the kubeconfig instead of its current one.
 
 *--service-account-dir*=_DIR_
-	The directory of a container's token and certificate authority. The default is
+	The directory of the container's token and certificate authority. The default is
 	_/var/run/secrets/kubernetes.io/serviceaccount_.
 
 *--unknown-parameters*=_ACTION_
-	What to do with a claim that has an unknown parameter, see *netclaim*(5). With *refuse*
-	(the default), statd does not prepare the claim, because a misspelt _vlan_ would put the
-	pod into the wrong network. With *warn*, statd ignores the parameter, logs a warning,
-	and sends an Event for the claim.
+	What to do with an unknown parameter of a claim: refuse or warn. The default is _refuse_.
+
+	*netclaim*(5) lists the parameters. With *refuse* (the default), statd does not prepare the claim,
+	because a misspelt _vlan_ would put the pod into the wrong network. With *warn*, statd ignores the
+	parameter, logs a warning, and sends an Event for the claim.
 
 *--runtime-dir*=_DIR_
-	The directory in which statd creates its sockets; it is created if it is missing.
-	The default is _/run/netclaim_.
+	The directory of the sockets. The default is _/run/netclaim_.
+
+	statd creates its sockets there. The directory is created if it is missing.
 
 *--state-dir*=_DIR_
-	The state directory, where statd records what is prepared on this node, see *FILES*.
-	statd creates the directory if it is missing, but its parent directory must exist. Use a
-	tmpfs of the host, so that the files survive a restart of statd. A disk is too slow when
-	many pods start at once, because statd replaces a file several times for each claim and
-	each sandbox. The default is _state_ in the directory of *--runtime-dir*.
-	*netclaim-nrihookd*(8) has an option of the same name.
+	Where statd records what is prepared, on a tmpfs; by default state in the runtime directory.
+
+	See *FILES*. statd creates the directory if it is missing, but its parent directory must exist. Use a
+	tmpfs of the host, so that the files survive a restart of statd. A disk is too slow when many pods start
+	at once, because statd replaces a file several times for each claim and each sandbox. The default is
+	_state_ in the directory of *--runtime-dir*. *netclaim-nrihookd*(8) has an option of the same name.
 
 *--prepare-wait*=_SECONDS_
-	How long statd waits for a temporary problem to end before it refuses to prepare a
-	claim. Waiting helps because, after a refusal, the kubelet retries only after 60 to 90
-	seconds. statd waits in these cases:
+	How long a prepare waits for a temporary problem to end. The range is 0 to 35. The default is 30.
+
+	After this time statd refuses the claim. Waiting helps because, after a refusal, the kubelet retries
+	only after 60 to 90 seconds. statd waits in these cases:
 
 	- An earlier claim is about to release the device.
 	- A device manager is restarting.
 	- The API server does not answer.
 	- *netclaim-nrihookd*(8) is missing, so the pod would start without its device.
 
-	The default is 30. The maximum is 35, because the kubelet waits 45 seconds for the
+	The maximum is 35, because the kubelet waits 45 seconds for the
 	answer. With 0, statd refuses at once.
 
+*--status-delay*=_MILLISECONDS_
+	How long a claim's status waits for the pod's sandbox, so that one write has both. The range is 0 to
+	60000. The default is 1000.
+
+	The pod usually gets its interface and addresses a moment after the prepare, and the delay lets statd
+	report both in one write. statd waits just as long after a sandbox has ended, because the claim is
+	usually unprepared a moment later. With 0, statd writes each change separately.
+
 *--withdraw-after*=_SECONDS_
-	How long a daemon may be missing before statd withdraws devices from the scheduler. This
-	keeps the scheduler from sending pods that cannot start.
+	How long draplugind or nrihookd may be missing before statd withdraws devices from the scheduler. The
+	range is 0 to 3600. The default is 30.
+
+	This keeps the scheduler from sending pods that cannot start.
 
 	If *netclaim-draplugind*(8) has not been registered with the kubelet for this time, or
 	statd has not become ready in it, the node offers no devices. If draplugind announces that it will stop (*--drain*), statd
@@ -126,62 +153,76 @@ statd can run in a runtime directory.
 	attach. These are devices on vfio-pci, and devices that Multus attaches.
 
 	After it starts, statd changes no ResourceSlice until both daemons are registered or
-	this time has passed. The default is 30. The kubelet waits just as long before it
+	this time has passed. The kubelet also waits 30 seconds before it
 	deletes the ResourceSlices of a missing driver. With 0, the devices are always offered.
 	The option has no effect with *--claims-dir*.
 
-*--status-delay*=_MILLISECONDS_
-	How long statd waits before it writes the status of a prepared claim. The pod usually
-	gets its interface and addresses a moment after the prepare, and the delay lets statd
-	report both in one write. statd waits just as long after a sandbox has ended, because
-	the claim is usually unprepared a moment later. The default is 1000. With 0, statd
-	writes each change separately.
-
 *--wait-for-status*
-	Answer the kubelet only after the claim's status is written. A prepare then takes
-	one call to the API server longer, and fails if that call fails. Use it if a program
-	reads the addresses or names of a pod's interfaces from the claim's status as soon
-	as the pod runs.
+	Answer the kubelet only after the claim's status is written.
+
+	A prepare then takes one call to the API server longer, and fails if that call fails. Use it if a
+	program reads the addresses or names of a pod's interfaces from the claim's status as soon as the pod
+	runs.
 
 *--user*=_USER_[:_GROUP_]
-	Run as this user, by name or number, after statd has opened its files and sockets. The
-	default is _netclaim_. The option has no effect unless statd is started as root. The
-	other daemons accept only a statd that runs as this user. So if you change the user,
-	pass the same user to their option *--statd-user*.
+	Run as this user, by name or number. The default is _netclaim_.
 
-*--draplugind-user*=_USER_[:_GROUP_], *--nrihookd-user*=_USER_[:_GROUP_]
-	The users of *netclaim-draplugind*(8) and *netclaim-nrihookd*(8), by name or number,
-	if they are not _netclaim-dra_ and _netclaim-nri_. Only these users, and root, can
-	connect in the role of that daemon. If _netclaim-dra_ or _netclaim-nri_ does not exist,
-	statd logs a warning and accepts the ID that the daemon then uses, 801 or 802.
+	statd changes its user after it has opened its files and sockets. The option has no effect unless statd
+	is started as root. The other daemons accept only a statd that runs as this user. So if you change the
+	user, pass the same user to their option *--statd-user*.
+
+*--draplugind-user*=_USER_[:_GROUP_]
+	The user of draplugind, if not netclaim-dra.
+
+	The user is given by name or number. Only this user, and root, can connect in the role of
+	*netclaim-draplugind*(8). If _netclaim-dra_ does not exist, statd logs a warning and accepts the ID that
+	the daemon then uses, 801.
+
+*--nrihookd-user*=_USER_[:_GROUP_]
+	The user of nrihookd, if not netclaim-nri.
+
+	The user is given by name or number. Only this user, and root, can connect in the role of
+	*netclaim-nrihookd*(8). If _netclaim-nri_ does not exist, statd logs a warning and accepts the ID that
+	the daemon then uses, 802.
 
 *--ipam-dhcp-user*=_USER_[:_GROUP_]
-	The user of *netclaim-ipam-dhcp*(8), if it is not _netclaim-dhcp_.
+	The user of ipam-dhcp, if not netclaim-dhcp.
 
-*--manager-group*=_GROUP_, *--front-group*=_GROUP_, *--query-group*=_GROUP_
-	The groups of _manager.sock_, _front.sock_ and _query.sock_, by name or number. Each
-	socket belongs to the user that statd was started as and has mode 0660. Root needs no
-	group. The default for _front.sock_ is the group of *--user*, which
-	*netclaim-draplugind*(8) and *netclaim-nrihookd*(8) join. Members of the group of
-	_query.sock_ can use *statctl*(1).
+*--manager-group*=_GROUP_
+	The group of manager.sock.
+
+	The group is given by name or number. Each of the three sockets belongs to the user that statd was
+	started as and has mode 0660. Root needs no group.
+
+*--front-group*=_GROUP_
+	The group of front.sock, if not that of *--user*.
+
+	*netclaim-draplugind*(8) and *netclaim-nrihookd*(8) join the group of *--user*. See also
+	*--manager-group*.
+
+*--query-group*=_GROUP_
+	The group of query.sock, whose members can use statctl.
+
+	See also *--manager-group*.
 
 *--metrics-address*=_ADDRESS_
-	Serve metrics for Prometheus at _ADDRESS:PORT_, _[ADDRESS]:PORT_ for IPv6, or
-	_unix:PATH_, see *netclaim-metrics*(7). Use an IP address, not a host name. _[::]:PORT_ accepts
-	IPv4 and IPv6, and also works on a kernel without IPv6. Without this option no metrics are served.
+	Serve metrics for Prometheus at ADDRESS:PORT, [ADDRESS]:PORT or unix:PATH.
+
+	See *netclaim-metrics*(7). Use an IP address, not a host name. _[::]:PORT_ accepts IPv4 and IPv6, and
+	also works on a kernel without IPv6. Without this option no metrics are served.
 
 *--metrics-traffic*
-	With *--metrics-address*: also serve the counters of each pod's devices, with the names
-	of namespace, pod and claim as labels. Everyone who can read the metrics sees them.
+	Add the traffic of each allocation to the metrics, with namespace, pod and claim.
 
-*-l*, *--log-level*=_LEVEL_
-	The least severe level to log: *error*, *warn*, *info* (the default) or *debug*.
+	The option needs *--metrics-address*. Everyone who can read the metrics sees them.
 
 *-h*, *--help*
-	Show the options and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # CLUSTER
 

@@ -399,72 +399,169 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 # OPTIONS
 
+; begin list: options statctl
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
 *-o*, *--output*=_FORMAT_
-	*table* is the normal output, *wide* has more columns, and *name* prints only the first
-	column. *json* and *yaml* are for programs. They print statd's reply with the fields
-	that *--methods* lists, but without the rows that a filter excludes. With *watch*, JSON
-	output has one object per line. *statedb* always prints JSON. *svg* works only with
-	*topology*, and prints an image of the tree.
+	The output format, by default a table: table, wide, json, yaml, name or svg.
+
+	*table* is the normal output, *wide* has more columns, and *name* prints only the first column. *json*
+	and *yaml* are for programs. They print statd's reply with the fields that *--methods* lists, but
+	without the rows that a filter excludes. With *watch*, JSON output has one object per line. *statedb*
+	always prints JSON. *svg* works only with *topology*, and prints an image of the tree.
 
 *--sort*=_COLUMN_
-	Sort the rows by the column with this heading, in natural order (dummy2 before
-	dummy10). Otherwise they are sorted by the first column.
+	Sort the rows by this column.
+
+	_COLUMN_ is the heading of a column. The order is natural (dummy2 before dummy10). Without the option,
+	the rows are sorted by the first column.
 
 *--pod*=_POD_
-	With *devices*, *allocations*, *traffic* and *topology*: show only the rows of this pod.
-	_POD_ is a name, namespace/name, a UID, or the first 8 characters of a UID. In this and
-	the other filters, a name may be a pattern. With *multus*: the file that contains the
-	pod.
+	Show only the rows of this pod; for multus, the file with the pod.
+
+	It filters *devices*, *allocations*, *traffic* and *topology*. _POD_ is a name, namespace/name, a UID,
+	or the first 8 characters of a UID. In this and the other filters, a name may be a pattern.
 
 *--claim*=_CLAIM_
-	Like *--pod*, but show only the rows of this ResourceClaim. With *multus*: a file with
-	ResourceClaims. You can repeat the option there.
+	Show only the rows of this claim; for multus, a file with claims.
+
+	_CLAIM_ is written like the value of *--pod*. With *multus* you can repeat the option.
 
 *--pool*=_POOL_
 	Show only the rows of this pool.
 
 *--manager*=_TYPE_
-	Show only the rows of this type of device manager, such as _dummy_ or _sr-iov_.
+	Show only the rows of this type of device manager.
+
+	Types are, for example, _dummy_ and _sr-iov_.
 
 *--driver*=_NAME_
-	With *check* and *schema*: the name of the driver, which identifies netclaim's
-	parameters in a claim. The default is _networkdriver.cilium.io_.
+	The driver whose parameters are meant, by default networkdriver.cilium.io.
 
-*--nad*=_FILE_, *--slice*=_FILE_
-	With *multus*: a file with NetworkAttachmentDefinitions, or a file with ResourceSlices.
-	You can repeat both options. These files and the file of *--pod* may contain objects of
-	any kind. The file _-_ is the standard input.
+	For *check* and *schema*. The name identifies netclaim's parameters in a claim.
+
+*--policy*
+	Print the limits of the pools as a ValidatingAdmissionPolicy.
+
+	For *check*, which then prints the policy and its binding instead of the report, in YAML or JSON. If
+	there are many limits, the command prints several policies. It prints nothing if the files have a
+	mistake.
+
+*--expand*
+	Print the long form of networks, and their classes.
+
+	For *check*, which then prints the configurations and a DeviceClass for each network, in YAML or JSON.
+	The command prints nothing if the files have a mistake. The long form cannot express a network's
+	_nodeSelector_, so such networks are printed unchanged, in a ClusterConfig.
+
+*--strict*
+	Make check fail for a warning, too.
+
+	The exit status is then 1.
+
+*--from-stdin*
+	Read each FILE from standard input, after a line with its size.
+
+	For *check*, *plan* and *convert*. Each file is preceded by a line with its size in bytes, which is at
+	most 1 MiB. The operands give only the files' names for the messages. *kubectl netclaim* uses this
+	option.
+
+*-w*, *--watch*
+	Show the rows and then each change; for traffic, show rates.
+
+	With *devices* and *allocations*: print changes as the command *watch* does, but only for the rows that
+	the operands and filters select. With *traffic*: print the table every second, with rates per second
+	instead of the counters.
+
+*--reconnect*
+	Keep watching when statd restarts, and show the rows again.
+
+*--wait*=_SECONDS_
+	Wait at most this long until the node is serving, or has settled. The range is 0 to 86400. The default
+	is 0.
+
+	With *status*: wait at most this long until the node is serving, even if statd is not running yet. On a
+	terminal, standard error shows meanwhile what is missing. The output and the exit status describe the
+	final state. With *settle*: wait at most this long until the daemons can stop.
+
+*--or-unconfigured*
+	A node without a configuration ends the wait, too.
+
+	For *status --wait*, which then exits with status 0. The DaemonSet's readiness probe uses this option.
+
+*--cluster*
+	Work on a cluster, through the kubectl plugin that has started statctl.
+
+	statctl then has the permissions of the user of *kubectl netclaim*. Only that plugin can use this
+	option, because it answers statctl's requests on standard input.
+
+*--node*=_NODE_
+	With *--cluster*: the node to plan for, to test on, or to report on.
+
+	With *kubectl netclaim*: *plan* and *report* look only at this node, and *test* includes it in its
+	sample.
+
+*--sample*=_NODES_
+	On how many nodes test tries each network. The range is 1 to 24. The default is 4.
+
+	For *kubectl netclaim test*.
+
+*--sysfs-root*=_DIR_
+	Where plan finds the host's sysfs.
+
+	As for *netclaim-dmgr-sriov*(8).
+
+*--nad*=_FILE_
+	A file with NetworkAttachmentDefinitions.
+
+	For *multus*. You can repeat this option and *--slice*. These files and the file of *--pod* may contain
+	objects of any kind. The file _-_ is the standard input.
+
+*--slice*=_FILE_
+	A file with ResourceSlices.
+
+	For *multus*; see *--nad*.
 
 *--pod-resources*=_FILE_
-	With *multus*: a file with the reply of the kubelet's pod-resources API to _List_ or
-	_Get_, as protobuf or JSON. _FILE_ can also be the socket of that API.
+	The answer of the kubelet's pod-resources API, or its socket.
+
+	For *multus*. The file has the reply to _List_ or _Get_, as protobuf or JSON.
 
 *--checkpoint*=_FILE_
+	The checkpoint of the kubelet's device manager.
+
 	With *multus*: _/var/lib/kubelet/device-plugins/kubelet_internal_checkpoint_, or a copy of it.
 
 *-n*, *--namespace*=_NAME_
-	With *multus*: the namespace of the pod. With *check* and *convert*: the namespace for
-	objects that do not name a namespace. The default is _default_.
+	The namespace of the pod, or of objects that name none; without the option it is default.
+
+	*multus* uses it for the pod. *check* and *convert* use it for objects that name no namespace.
 
 *--namespace-isolation*
-	With *convert*: let only the namespaces of a network's NetworkAttachmentDefinitions use
-	that network, as _namespaceIsolation_ of Multus does. The command adds _limits_ to each
-	network for that. A NetworkAttachmentDefinition in the namespace _default_ stays open to
-	all namespaces. If Multus has other _globalNamespaces_, remove the limits from their
-	networks yourself. Without this option, all namespaces may use every network.
+	Make convert limit each network to its definition's namespace.
+
+	Only the namespaces of a network's NetworkAttachmentDefinitions may then use that network, as with
+	_namespaceIsolation_ of Multus. The command adds _limits_ to each network for that. A
+	NetworkAttachmentDefinition in the namespace _default_ stays open to all namespaces. If Multus has other
+	_globalNamespaces_, remove the limits from their networks yourself. Without this option, all namespaces
+	may use every network.
 
 *--kubeconfig*=_FILE_
-	With *multus*: how to reach the API server. By default the command uses the files that
-	the environment variable _KUBECONFIG_ names, and merges them as kubectl does. Without
-	that variable it uses the service account if it runs in a pod, and otherwise
-	_~/.kube/config_.
+	How to reach the API server, by default as kubectl.
+
+	For *multus*. By default the command uses the files that the environment variable _KUBECONFIG_ names,
+	and merges them as kubectl does. Without that variable it uses the service account if it runs in a pod,
+	and otherwise _~/.kube/config_.
 
 *--kubelet-dir*=_DIR_
-	With *multus*: the directory of the kubelet. The default is _/var/lib/kubelet_.
+	The kubelet's directory. The default is _/var/lib/kubelet_.
+
+	For *multus*.
 
 *--generation*=_VERSION_
-	With *multus*: the release of Multus whose behaviour the command should assume. *now*
-	stands for the releases since September 2026.
+	Which releases of Multus are meant, by default now: 4.1, 4.2, 4.3 or now.
+
+	For *multus*. *now* stands for the releases since September 2026.
 
 	*4.1*, *4.2* and *4.3* find the devices of claims by the names of their CDI devices. The
 	resource in a NetworkAttachmentDefinition is then the name of the DeviceClass for *4.1*,
@@ -477,65 +574,16 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	the claim. This can also happen if an older *netclaim-draplugind*(8) has prepared a
 	claim with several devices. In that case, delete the pod and create it again.
 
-*--policy*
-	With *check*: instead of the report, print the limits of the pools as a
-	ValidatingAdmissionPolicy and its binding, in YAML or JSON. If there are many limits,
-	the command prints several policies. It prints nothing if the files have a mistake.
-
-*--expand*
-	With *check*: print the configurations with their _networks_ in the long form, and a
-	DeviceClass for each network, in YAML or JSON. The command prints nothing if the files
-	have a mistake. The long form cannot express a network's _nodeSelector_, so such
-	networks are printed unchanged, in a ClusterConfig.
-
-*--from-stdin*
-	With *check*, *plan* and *convert*: read the contents of the files from standard input. Each
-	file is preceded by a line with its size in bytes, which is at most 1 MiB. The operands
-	give only the files' names for the messages. *kubectl netclaim* uses this option.
-
-*--strict*
-	With *check*: exit with status 1 also if there is a warning.
-
-*-w*, *--watch*
-	With *devices* and *allocations*: print changes as the command *watch* does, but only
-	for the rows that the operands and filters select. With *traffic*: print the table every
-	second, with rates per second instead of the counters.
-
-*--reconnect*
-	When watching: if statd exits, wait until it starts again, and then show the current
-	rows again.
-
-*--wait*=_SECONDS_
-	With *status*: wait at most this long until the node is serving, even if statd is not
-	running yet. On a terminal, standard error shows meanwhile what is missing. The output
-	and the exit status describe the final state. With *settle*: wait at most this long
-	until the daemons can stop. The default is 0.
-
-*--or-unconfigured*
-	With *status --wait*: also stop waiting if the node has no configuration, and exit with
-	status 0. The DaemonSet's readiness probe uses this option.
-
-*--cluster*
-	Work on a cluster, with the permissions of the user of *kubectl netclaim*. Only that plugin
-	can use this option, because it answers statctl's requests on standard input.
-
-*--node*=_NODE_
-	With *kubectl netclaim*: *plan* and *report* look only at this node, and *test* includes it in
-	its sample.
-
-*--sample*=_NODES_
-	With *kubectl netclaim test*: the number of nodes on which each network is tested, at most 24.
-	The default is 4.
-
-*--sysfs-root*=_DIR_
-	With *plan*: where the host's sysfs is mounted, as for *netclaim-dmgr-sriov*(8).
-
 *--no-headers*
-	Print tables without headings, and nothing for an empty table.
+	Print tables without headings.
+
+	An empty table then prints nothing.
 
 *--no-trunc*
-	Do not shorten a table that is too wide for the terminal. Output to a pipe or file is
-	never shortened. Without this option, statctl takes these steps until the table fits:
+	Do not shorten names for a narrow terminal.
+
+	Output to a pipe or file is never shortened. Without this option, statctl takes these steps until the
+	table fits:
 
 	- It shows 8 characters of each UID, and claims without their namespace. Of several
 	  addresses it shows one, followed by the number of further addresses, as in
@@ -547,22 +595,27 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	If the table is still too wide, its lines run over.
 
 *--color*=_WHEN_
-	*always*, *never*, or *auto* (the default): only on a terminal.
+	When to use colours: auto, always or never. The default is _auto_.
+
+	With *auto*, only a terminal gets colours.
 
 *--runtime-dir*=_DIR_
 	The directory of statd's sockets. The default is _/run/netclaim_.
 
 *--methods*
-	Show the methods by which the daemons call each other. For each method, the table has
-	the caller, the callee, the deadline, the number of file descriptors in each direction,
-	and the purpose. *-o* *json* adds the fields of the parameters and results. This option
+	Show the methods by which the daemons call each other and exit.
+
+	For each method, the table has the caller, the callee, the deadline, the number of file descriptors in
+	each direction, and the purpose. *-o* *json* adds the fields of the parameters and results. This option
 	does not connect to statd.
 
 *-h*, *--help*
-	Show the options and commands, and exit.
+	Show this help and exit.
 
 *--version*
 	Show the version and exit.
+
+; end list
 
 # CONVERSION
 

@@ -46,7 +46,7 @@ static const struct cli_option options_table[] = {
 		.type = CLI_TEXT,
 		.offset = offsetof(struct run_options, name),
 		.arg = "NAME",
-		.doc = "name for statctl and for the identity in a network, by default the command's",
+		.doc = "the name for statctl and for the identity in a network, by default the command's",
 	},
 	{
 		.name = "quiet",

@@ -7,7 +7,7 @@ static const struct cli_option options_table[] = {
 	DAEMON_OPTIONS(struct netnsd_options, base),
 	STATD_CLIENT_OPTIONS(struct netnsd_options, statd),
 	{CLI_OPTION(struct netnsd_options, proc_sys_net_dir, "proc-sys-net-dir", CLI_PATH,
-		"DIR", "directory sys/net of a writable procfs")},
+		"DIR", "the directory sys/net of a writable procfs")},
 	{CLI_OPTION(struct netnsd_options, dhcp, "dhcp", CLI_FLAG, NULL,
 		"serve only ipam-dhcp: open packet sockets, beside a netnsd without this option")},
 };

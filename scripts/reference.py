@@ -9,12 +9,14 @@ those lists, collects them by subject in docs/reference, and converts each manua
 in docs/reference/man. It also writes the page of the chart's values.
 """
 
+import functools
 import itertools
 import pathlib
 import sys
 from collections.abc import Callable, Iterator
 
 import chart_values
+import reference_options
 from man_lists import Entry, ManList, lists_in, with_lists
 from man_markdown import Converter, page_as_markdown
 from reference_fields import Fields
@@ -47,12 +49,20 @@ SUBJECTS = (
         "list or map is empty by default, unless its text says otherwise.",
         "fields parameters",
     ),
+    (
+        "options",
+        "Command-line options",
+        "In a cluster, the chart's value [`extraArgs`](chart-values.md#extraargs) adds options to "
+        "a daemon. The manual page of each program has its commands, signals and exit statuses.",
+        "options",
+    ),
 )
 
 
 def fill_lists(build: pathlib.Path, lists: list[ManList]) -> None:
     sources: dict[str, Callable[[ManList], list[Entry]]] = {
         "fields": Fields(build, lists).entries,
+        "options": functools.partial(reference_options.entries, build),
     }
     for one in lists:
         one.fill(sources[one.kind](one))

@@ -23,7 +23,7 @@ struct daemon_options {
 	{                                                                                      \
 		.name = "log-level", .letter = 'l', .type = CLI_TEXT,                          \
 		.offset = offsetof(s, member.log_level), .arg = "LEVEL",                       \
-		.doc = "least severe level to log", .choices = "error|warn|info|debug"         \
+		.doc = "the least severe level to log", .choices = "error|warn|info|debug"         \
 	}
 #define DAEMON_DEFAULTS                                                                        \
 	{                                                                                      \

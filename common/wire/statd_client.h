@@ -27,12 +27,12 @@ struct statd_client_options {
 	{                                                                                      \
 		.name = "runtime-dir", .type = CLI_PATH,                                       \
 		.offset = offsetof(s, member.runtime_dir), .arg = "DIR",                       \
-		.doc = "where statd's sockets are"                                             \
+		.doc = "the directory of statd's sockets"                                             \
 	},                                                                                     \
 	{                                                                                      \
 		.name = "statd-user", .type = CLI_TEXT,                                        \
 		.offset = offsetof(s, member.statd_user), .arg = "USER[:GROUP]",               \
-		.doc = "user that statd runs as, by name or number"                            \
+		.doc = "the user that statd runs as, by name or number"                            \
 	}
 
 /* --- the client --------------------------------------------------------------------------- */

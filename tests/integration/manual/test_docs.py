@@ -31,36 +31,17 @@ def help_of(builddir, program):
     return subprocess.run([builddir / program, "--help"], capture_output=True, text=True, check=True).stdout
 
 
-def options_of(text):
-    """--help's options: name -> (letter, placeholder, description)."""
-    found = {}
-    pattern = r"^  (?:-(\w), |    )--([\w-]+)(?:=(\S+))?((?:.*\n)(?: {8,}\S.*\n)*)"
-    for letter, name, arg, doc in re.findall(pattern, text, re.MULTILINE):
-        found[name] = (letter, arg, " ".join(doc.split()))
-    return found
-
-
 def test_every_program_has_a_page():
     assert {room.name for room in ROOMS} == set(PAGES)
 
 
 @pytest.mark.parametrize("program", PAGES)
 def test_options(builddir, program):
+    """The page has the generated list, and that list has missed no line of --help."""
     text = section(page(PAGES[program]), "OPTIONS")
-    options = options_of(help_of(builddir, program))
-    assert {"help", "version"} < set(options)
-    assert set(re.findall(r"\*--([\w-]+)\*", "\n".join(re.findall(r"^\*.*", text, re.MULTILINE)))) == set(options)
-    for name, (letter, arg, doc) in options.items():
-        head = re.search(rf"^\*.*--{name}\*.*\n((?:\t.*\n|\n(?=\t))*)", text, re.MULTILINE)
-        placeholder = head[0].split("\n")[0].split(f"*--{name}*")[1].split(",")[0].replace("_", "")
-        assert placeholder == (f"={arg}" if arg else ""), name
-        if letter:
-            assert head[0].startswith(f"*-{letter}*, "), name
-        default = re.search(r"\(default: (.*)\)$", doc)
-        if default:
-            body = " ".join(head[1].split())
-            assert re.search(rf"default is [_*]?{re.escape(default[1])}[_*]?\.|{re.escape(default[1])}\* \(the default\)",
-                             body), f"--{name}: {default[1]}"
+    assert f"; begin list: options {program}\n" in text
+    printed = re.findall(r"^  (?:-\w,|   ) (--[\w-]+)", help_of(builddir, program), re.MULTILINE)
+    assert "--version" in printed and re.findall(r"^(?:\*-\w\*, )?\*(--[\w-]+)", text, re.MULTILINE) == printed
 
 
 def test_commands(builddir):
