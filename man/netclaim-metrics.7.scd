@@ -30,13 +30,32 @@ statd supports only GET, and answers one request for each connection.
 
 # METRICS
 
-## Claims and pods
+A metric whose text begins with "Whether" is 1 or 0.
+
+## The node
+
+; begin list: metrics statd/status/scrape.c
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+*netclaim_build_info*{version} (gauge)
+	The version of statd; always 1.
+
+*netclaim_ready* (gauge)
+	Whether statd accepts claims and pods. Absent on a node without a configuration.
+
+	*statctl status* shows what is missing. The metric is absent only if the node has no claims either.
+
+*netclaim_config_fields_hidden* (gauge)
+	Whether the API server hides fields of the node's configuration.
+
+	That happens when another CRD has replaced netclaim's. *statctl status* names the fields.
 
 *netclaim_operations_total*{operation,result} (counter)
-	Calls from the kubelet and the container runtime that statd has answered. _operation_ is
-	_prepare_ or _unprepare_ for a claim, and _attach_ or _detach_ for the devices of a pod.
-	The kubelet and the runtime repeat a call that failed, so one pod can count several
-	times. _result_ is _ok_, or one of these kinds of error:
+	Calls from the kubelet and the container runtime that statd has answered.
+
+	_operation_ is _prepare_ or _unprepare_ for a claim, and _attach_ or _detach_ for the devices of a pod.
+	The kubelet and the runtime repeat a call that failed, so one pod can count several times. _result_ is
+	_ok_, or one of these kinds of error:
 
 	- _invalid_: the claim or its parameters are wrong.
 	- _conflict_: another claim or pod has the device.
@@ -44,101 +63,44 @@ statd supports only GET, and answers one request for each connection.
 	- _not\_found_, _busy_, _deadline_ or _internal_.
 
 *netclaim_operation_duration_seconds*{operation} (histogram)
-	The time from such a call to its answer, including failed calls.
+	The time from a call of the kubelet or the runtime to its answer, including failed calls.
 
 *netclaim_flows_in_flight* (gauge)
-	Operations that are running. This includes operations that statd has started itself,
-	such as a search for devices that were left on the host.
+	Operations that are running, including those that statd started itself.
 
-*netclaim_claim_statuses_due* (gauge)
-	Claims whose status statd has not written yet. Their pods still have their devices.
-
-## Devices
+	An example is a search for devices that were left on the host.
 
 *netclaim_devices*{manager,pool} (gauge)
-	Devices that the managers report. _manager_ is the type of the device manager.
-	_pool_ is the pool from the configuration, or empty if the device is not offered.
+	Devices that the managers report.
+
+	_manager_ is the type of the device manager. _pool_ is the pool from the configuration, or empty if the
+	device is not offered.
 
 *netclaim_allocations*{manager,pool} (gauge)
-	Allocations of devices to claims on this node. Several claims can have shares of one
-	device.
+	Allocations of devices to claims on this node.
+
+	Several claims can have shares of one device.
 
 *netclaim_allocation_problems*{manager,pool} (gauge)
-	Allocations that have a problem other than _incomplete_, or whose last step has not
-	finished. *statctl allocations* shows the reason.
+	Allocations that have a problem other than incomplete, or whose last step has not finished.
+
+	*statctl allocations* shows the reason.
 
 *netclaim_problems*{kind} (gauge)
-	Allocations with a problem of this kind: _lost_ (the kernel has taken the device from its
-	claim), _failed_, _name-taken_, _not-restored_, _not-clean_, _impaired_, _no-carrier_, _router-silent_,
-	_address-conflict_, _filter_, _outdated_, _udp-answers_, _not-renewed_, _no-lease_ or _incomplete_.
+	Allocations with a problem of this kind.
+
+	*PROBLEMS OF ALLOCATIONS* in *netclaim*(7) lists the kinds.
 
 *netclaim_device_faults*{fault} (gauge)
-	Devices with this fault, see *FAULTS OF DEVICES* in *netclaim*(7).
+	Devices with this fault.
 
-*netclaim_slices* (gauge)
-	ResourceSlices of this node.
-
-*netclaim_slices_current* (gauge)
-	1 if the ResourceSlices match the devices of the node, otherwise 0.
-
-*netclaim_slice_publications_total*{result} (counter)
-	Attempts to bring the ResourceSlices up to date. _result_ is _ok_ or _error_.
-
-*netclaim_slices_last_success_timestamp_seconds* (gauge)
-	The time of the last successful attempt, in seconds since 1970. An old value is normal,
-	because statd makes no new attempt while the devices do not change. The metric is
-	missing until the first success.
-
-## Traffic of pods
-
-statd serves these metrics only with the option *--metrics-traffic*. Each allocation that has
-counters adds up to nine time series, and its packet filter adds up to four more. The series end
-with the allocation. statd reads the counters from the kernel for each scrape, and *statctl
-traffic* shows the same counters. The counters belong to the device, so they may not begin at 0.
-
-The labels _namespace_, _pod_ and _claim_ contain names, not UIDs. _device_ is the device's name
-in the ResourceSlice. For a share of a device, a slash and the share's ID follow. _interface_ is
-the name that the claim gives the interface or the member of a bond, even if the pod has renamed
-it. Set _honor\_labels_ in Prometheus, or Prometheus renames the labels _namespace_ and _pod_.
-
-*netclaim_pod_receive_bytes_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_transmit_bytes_total*{namespace,pod,claim,device,interface} (counter)
-	Bytes that the device has received and sent.
-
-*netclaim_pod_receive_packets_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_transmit_packets_total*{namespace,pod,claim,device,interface} (counter)
-	Packets that the device has received and sent.
-
-*netclaim_pod_receive_drops_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_transmit_drops_total*{namespace,pod,claim,device,interface} (counter)
-	Packets that were dropped.
-
-*netclaim_pod_receive_errors_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_transmit_errors_total*{namespace,pod,claim,device,interface} (counter)
-	Packets with errors. These metrics are missing for a VF whose counters come from the
-	adapter's port, see *traffic* in *statctl*(1).
-
-*netclaim_pod_ingress_drops_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_egress_drops_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_spoofing_drops_total*{namespace,pod,claim,device,interface} (counter)++
-*netclaim_pod_bandwidth_drops_total*{namespace,pod,claim,device,interface} (counter)
-	Packets that were dropped by _ingress_, by _egress_, by _antiSpoofing_ and by the limit
-	for booked bandwidth. Each metric is missing for a device without the corresponding
-	setting.
-
-*netclaim_pod_bridged_drops_total*{namespace,pod,claim,device,interface} (counter)
-	Frames from or to a bridge in the pod that were dropped because the device has a packet
-	filter. The metric exists only for a device of the type _bridge_ that has a filter.
-
-*netclaim_pod_carrier*{namespace,pod,claim,device,interface} (gauge)
-	1 if the interface is up and has a carrier, otherwise 0.
-
-## Differences
+	See *FAULTS OF DEVICES* in *netclaim*(7).
 
 *netclaim_differences_total*{kind} (counter)
-	Differences that statd has found between its records and the state of the kernel, the
-	device managers or the container runtime. statd resolves each difference if it can, and
-	logs the details. Some differences are normal after a restart. _kind_ is one of:
+	Differences between the records of statd and the kernel, the managers or the runtime.
+
+	statd resolves each difference if it can, and logs the details. Some differences are normal after a
+	restart. _kind_ is one of:
 
 	- _leftover_: a device was prepared for a claim that statd does not know. statd frees
 	  the device.
@@ -155,52 +117,146 @@ it. Set _honor\_labels_ in Prometheus, or Prometheus renames the labels _namespa
 	  claim when the device returns.
 
 *netclaim_bad_records* (gauge)
-	Claims whose record statd currently cannot read. Their devices stay held. *FILES* in
-	*netclaim-statd*(8) describes what to do.
+	Claims whose record cannot be read; their devices stay held.
 
-## Processes
+	*FILES* in *netclaim-statd*(8) describes what to do.
 
-*netclaim_build_info*{version} (gauge)
-	The version of statd. The value is always 1.
+*netclaim_claim_statuses_due* (gauge)
+	Claims whose status is not written yet.
 
-*netclaim_ready* (gauge)
-	1 if statd accepts claims and pods, otherwise 0. *statctl status* shows what is missing.
-	The metric is absent on a node that has neither a configuration nor claims.
+	Their pods still have their devices.
 
-*netclaim_config_fields_hidden* (gauge)
-	1 while the API server hides fields of the node's configuration, because
-	another CRD has replaced netclaim's. *statctl status* names the fields.
+*netclaim_slices* (gauge)
+	ResourceSlices of this node.
+
+*netclaim_slices_current* (gauge)
+	Whether the ResourceSlices match the devices of the node.
+
+*netclaim_slice_publications_total*{result} (counter)
+	Attempts to bring the ResourceSlices up to date.
+
+	_result_ is _ok_ or _error_.
+
+*netclaim_slices_last_success_timestamp_seconds* (gauge)
+	The time of the last successful attempt to update the ResourceSlices, in seconds since 1970.
+
+	An old value is normal, because statd makes no new attempt while the devices do not change. The metric
+	is missing until the first success.
 
 *netclaim_daemon_connected*{daemon} (gauge)
-	1 if this daemon of netclaim is connected to statd, otherwise 0. Only daemons that
-	the configuration needs are listed.
+	Whether the daemon is connected to statd.
+
+	Only daemons that the configuration needs are listed.
 
 *netclaim_daemon_connections_total*{daemon} (counter)
-	How often the daemon has connected to statd. Each connection after the first is a
-	reconnect, usually after the daemon has restarted.
+	Connections of the daemon to statd; all but the first are reconnects.
+
+	A daemon usually reconnects because it has restarted.
+
+*netclaim_kube_requests_total*{verb,resource,code} (counter)
+	Requests to the API server that have ended.
+
+	_verb_ and _resource_ have the same values as in the server's audit log, such as _patch_ and
+	_resourceclaims/status_. _code_ is the HTTP status, or _none_ if there was no answer. After five
+	different codes, further codes are counted as _other_. A watch counts when it ends.
+
+*netclaim_kube_requests_in_flight*{verb,resource} (gauge)
+	Requests to the API server that are under way, including watches.
 
 *process_cpu_seconds_total* (counter)
-	Processor time of statd in seconds.
+	Processor time of statd, of user and system.
 
-*process_resident_memory_bytes* (gauge), *process_virtual_memory_bytes* (gauge)
-	Memory of statd.
+*process_resident_memory_bytes* (gauge)
+	Resident memory of statd.
 
-*process_open_fds* (gauge), *process_max_fds* (gauge)
-	Open descriptors of statd, and their limit.
+*process_virtual_memory_bytes* (gauge)
+	Virtual memory of statd.
+
+*process_open_fds* (gauge)
+	Open descriptors of statd.
+
+*process_max_fds* (gauge)
+	The limit of statd's open descriptors.
 
 *process_start_time_seconds* (gauge)
 	When statd started, in seconds since 1970.
 
-## API server
+; end list
 
-*netclaim_kube_requests_total*{verb,resource,code} (counter)
-	Requests to the API server that have ended. _verb_ and _resource_ have the same values
-	as in the server's audit log, such as _patch_ and _resourceclaims/status_. _code_ is the
-	HTTP status, or _none_ if there was no answer. After five different codes, further codes
-	are counted as _other_. A watch counts when it ends.
+## Traffic of pods
 
-*netclaim_kube_requests_in_flight*{verb,resource} (gauge)
-	Requests to the API server that are under way, including watches.
+statd serves these metrics only with the option *--metrics-traffic*. Each allocation that has
+counters adds up to nine time series, and its packet filter adds up to four more. The series end
+with the allocation. statd reads the counters from the kernel for each scrape, and *statctl
+traffic* shows the same counters. The counters belong to the device, so they may not begin at 0.
+
+The labels _namespace_, _pod_ and _claim_ contain names, not UIDs. _device_ is the device's name
+in the ResourceSlice. For a share of a device, a slash and the share's ID follow. _interface_ is
+the name that the claim gives the interface or the member of a bond, even if the pod has renamed
+it. Set _honor\_labels_ in Prometheus, or Prometheus renames the labels _namespace_ and _pod_.
+
+; begin list: metrics statd/status/scrape_traffic.c
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+*netclaim_pod_receive_bytes_total*{namespace,pod,claim,device,interface} (counter)
+	Bytes that the device has received.
+
+*netclaim_pod_receive_packets_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that the device has received.
+
+*netclaim_pod_receive_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that the device has received and dropped.
+
+*netclaim_pod_receive_errors_total*{namespace,pod,claim,device,interface} (counter)
+	Bad packets that the device has received.
+
+	The metric is missing for a VF whose counters come from the adapter's port, see *traffic* in
+	*statctl*(1).
+
+*netclaim_pod_transmit_bytes_total*{namespace,pod,claim,device,interface} (counter)
+	Bytes that the device has sent.
+
+*netclaim_pod_transmit_packets_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that the device has sent.
+
+*netclaim_pod_transmit_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that the device has dropped instead of sending them.
+
+*netclaim_pod_transmit_errors_total*{namespace,pod,claim,device,interface} (counter)
+	Packets that the device could not send.
+
+	The metric is missing for a VF whose counters come from the adapter's port, see *traffic* in
+	*statctl*(1).
+
+*netclaim_pod_carrier*{namespace,pod,claim,device,interface} (gauge)
+	Whether the link of the device is up and has a carrier.
+
+*netclaim_pod_ingress_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Received packets that the rules of ingress have dropped.
+
+	The metric is missing for a device without that setting.
+
+*netclaim_pod_egress_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets to send that the rules of egress have dropped.
+
+	The metric is missing for a device without that setting.
+
+*netclaim_pod_spoofing_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets to send that antiSpoofing has dropped.
+
+	The metric is missing for a device without that setting.
+
+*netclaim_pod_bandwidth_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Packets to send that were dropped beyond the booked bandwidth, before the qdisc.
+
+	The metric is missing for a device without that setting.
+
+*netclaim_pod_bridged_drops_total*{namespace,pod,claim,device,interface} (counter)
+	Frames from or to a bridge in the pod that were dropped because the device has a filter.
+
+	The metric exists only for a device of the type _bridge_ that has a filter.
+
+; end list
 
 # SECURITY
 

@@ -27,7 +27,7 @@ first by name. If a ClusterConfig selects a node that belongs to another Cluster
 Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the conflict is resolved.
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
-clients. *This includes NodeConfigs that were made by hand*: the log and an Event report it. Do not
+clients. *This includes NodeConfigs that were made by hand*: the log and the Event _Deleted_ or _Replaced_ report it. Do not
 run operatord beside an operator of Cilium whose network driver is enabled. While pods of an unselected node still have
 addresses of a divided range, the node keeps a NodeConfig without pools and networks.
 
@@ -364,69 +364,84 @@ refusal.
 
 # METRICS
 
+; begin list: metrics operatord/scrape.c
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
 *netclaim_operator_leader* (gauge)
-	1 if this operator is the one that writes. The sum of all operators is 1.
+	Whether this operator is the one that writes.
+
+	The sum of all operators is 1.
 
 *netclaim_operator_synced* (gauge)
-	1 if all nodes and configurations are known.
+	Whether all nodes and configurations are known.
 
 *netclaim_operator_nodes*{config,state} (gauge)
-	Nodes of a ClusterConfig: _selected_, and of these _updated_, _applied_, _refused_,
-	_silent_ and _not\_ready_.
+	Nodes of a ClusterConfig.
+
+	_state_ is _selected_, and of these _updated_, _applied_, _refused_, _silent_ or _not\_ready_.
 
 *netclaim_operator_conflicting*{config} (gauge)
-	1 if a ClusterConfig applies to no node, because an older ClusterConfig has one of its nodes.
+	Whether a ClusterConfig applies to no node, because an older one has one of its nodes.
 
 *netclaim_operator_stopped*{config} (gauge)
-	1 if no further node gets a changed ClusterConfig, because a node does not run it.
+	Whether no further node gets a changed ClusterConfig, because one does not run it.
 
 *netclaim_operator_rollout*{config,reason} (gauge)
-	Always 1. _reason_ is that of the ClusterConfig's condition _RolledOut_, such as _Complete_,
-	_InProgress_ or _Stopped_.
+	The reason of a ClusterConfig's condition RolledOut; always 1.
+
+	_reason_ is, for example, _Complete_, _InProgress_ or _Stopped_.
 
 *netclaim_operator_fields_hidden*{config} (gauge)
-	1 while the CRDs lack fields that a ClusterConfig uses.
+	Whether the CRDs lack fields that a ClusterConfig uses.
 
 *netclaim_operator_addresses_free*{config,pool,family} (gauge)
-	Addresses of an address pool that no node has. _family_ is _ipv4_ or _ipv6_.
+	Addresses of an address pool that no node has.
+
+	_family_ is _ipv4_ or _ipv6_.
 
 *netclaim_operator_addresses_retired*{config,pool,family} (gauge)
 	Addresses of an address pool that are in no node's part, and that pods may still have.
 
 *netclaim_operator_addresses_exhausted_nodes*{config,pool,family} (gauge)
-	Nodes that need addresses of an address pool that has no free address. These are the nodes that count for
-	_AddressesExhausted_.
+	Nodes that lack addresses of an address pool, which has none left.
+
+	These are the nodes that count for _AddressesExhausted_.
 
 *netclaim_operator_network_nodes*{config,network,state} (gauge)
-	Nodes of a network: _selected_, and of these _offering_.
+	Nodes that a network selects, and those of them that offer it.
+
+	_state_ is _selected_ or _offering_.
 
 *netclaim_operator_network_addresses*{config,network,family,state} (gauge)
-	Addresses in the ranges of a network. Each is _used_, _free_, _held_ by a node that does not
-	report, or _reserved_ for a Node or Service.
+	Addresses in the ranges of a network.
+
+	Each is _used_, _free_, _held_ by a node that does not report, or _reserved_ for a Node or Service.
 
 *netclaim_operator_network_pods_waiting*{config,network} (gauge)
 	Pods that wait on their nodes for an address of a network.
 
 *netclaim_operator_writes_total*{object,result} (counter)
-	Writes to the API server that have ended. _object_ is _nodeconfig_,
-	_clusterconfig\_status_ or _addresses_, _result_ is _ok_ or _error_.
+	Writes to the API server that have ended.
+
+	_object_ is _nodeconfig_, _clusterconfig\_status_ or _addresses_, _result_ is _ok_ or _error_.
 
 *process_cpu_seconds_total* (counter)
-	Processor time of operatord.
+	Processor time of operatord, of user and system.
 
 *process_resident_memory_bytes* (gauge)
 	Resident memory of operatord.
 
+; end list
+
 With *--names* operatord has the two process metrics and the following. Only the leader counts Services and endpoints.
 
-*netclaim_names_leader* (gauge)
-	1 if this operator is the one that writes.
-
-*netclaim_names_synced* (gauge)
-	1 if all Services, pods, claims and EndpointSlices are known.
+; begin list: metrics operatord/names/scrape.c
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 *netclaim_names_services*{state} (gauge)
-	Services with annotations of the driver: _ok_, or with a _problem_ that an Event reports.
+	Services with annotations of the driver.
+
+	_state_ is _ok_, or _problem_ for a problem that an Event reports.
 
 *netclaim_names_services_waiting* (gauge)
 	Services whose EndpointSlices are being compared or written.
@@ -435,26 +450,43 @@ With *--names* operatord has the two process metrics and the following. Only the
 	Addresses that the Services list, ready or not.
 
 *netclaim_names_writes_total*{object,result} (counter)
-	Writes to the API server that have ended. _object_ is _endpointslice_ or _event_, _result_
-	is _ok_ or _error_.
+	Writes to the API server that have ended.
+
+	_object_ is _endpointslice_ or _event_, _result_ is _ok_ or _error_.
+
+*netclaim_names_leader* (gauge)
+	Whether this operator is the one that writes.
+
+*netclaim_names_synced* (gauge)
+	Whether all Services, pods, claims and EndpointSlices are known.
+
+; end list
 
 With *--network-status* operatord has the two process metrics, and the following. Only the leader counts pods.
 
+; begin list: metrics operatord/annotation/annotation.c
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+*netclaim_network_status_writes_total*{result} (counter)
+	Completed writes of the annotation.
+
+	_result_ is _ok_, _error_, or _conflict_ if the pod was changed or deleted meanwhile.
+
 *netclaim_network_status_leader* (gauge)
-	1 if this operator is the one that writes.
+	Whether this operator is the one that writes.
 
 *netclaim_network_status_synced* (gauge)
-	1 if all pods and claims are known.
+	Whether all pods and claims are known.
 
 *netclaim_network_status_pods* (gauge)
 	Pods whose networks netclaim attaches by their annotation.
 
 *netclaim_network_status_pods_waiting* (gauge)
-	Pods whose annotation is being compared or written, or waits for another attempt.
+	Pods whose network-status is being compared or written.
 
-*netclaim_network_status_writes_total*{result} (counter)
-	Completed writes of the annotation. _result_ is _ok_, _error_, or _conflict_ if the pod was changed
-	or deleted meanwhile.
+	Pods that wait for another attempt count too.
+
+; end list
 
 # SIGNALS
 

@@ -262,25 +262,105 @@ ResourceSlices
 	when more than max(64, 9 × the number of pools) free devices come before that pool's
 	first free device. Such a move rewrites all slices of the node.
 
-Events
-	statd sends an Event for the claim or pod in these cases:
+# EVENTS
 
-	- A prepare or an attach has failed.
-	- A prepare or an attach takes more than 2 seconds. The Event says what statd is waiting
-	  for (_PrepareWaiting_, _AttachWaiting_).
-	- statd has ignored a parameter.
-	- Another host has an address (_AddressSkipped_, _AddressConflict_).
-	- A link cannot carry traffic (_NoCarrier_, _RouterSilent_, _LeaseLost_), or works again
-	  (_NetworkRecovered_).
-	- The kernel has removed a device, or statd has repaired it (_DeviceLost_,
-	  _DeviceRepaired_, _DeviceImpaired_).
-	- A change of the configuration has reached a running pod (_DeviceUpdated_), or has not
-	  (_DeviceOutdated_, _FilterOutdated_).
-	- A device was attached late.
-	- statd has freed a device that was left on the host.
+In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
+the same Event at most once in five minutes, unless the Event reports a further change of the
+configuration. It sends at most 20 Events in a burst.
 
-	statd sends the same Event at most once in five minutes, unless the Event reports a
-	further change of the configuration. It sends at most 20 Events in a burst.
+; begin list: events
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_AddressConflict_ (Warning)
+	Another host or device has the pod's address. The pod keeps the address.
+
+	See *Address conflicts* in *netclaim*(5).
+
+_AddressSkipped_ (Warning)
+	Another host has an address of the address pool, so the pod got the next address.
+
+	See *Address conflicts* in *netclaim*(5).
+
+_AttachFailed_ (Warning)
+	netclaim cannot move a device into the pod. The Event has the cause.
+
+_AttachIncomplete_ (Warning)
+	The pod has started, but its device lacks something, such as a carrier or a setting.
+
+_AttachWaiting_ (Normal)
+	An attach takes more than 2 seconds. The Event says what statd is waiting for.
+
+_AttachedLate_ (Warning)
+	The pod has got its device, but its containers ran without the device for a while.
+
+_DeviceImpaired_ (Warning)
+	The pod has its device, but a feature that the device had is missing.
+
+_DeviceLost_ (Warning)
+	The kernel has removed the pod's device.
+
+	See _docs/lost-devices.md_.
+
+_DeviceOutdated_ (Warning)
+	A change of the configuration has not reached the running pod.
+
+	See _docs/running-pods.md_.
+
+_DeviceRepaired_ (Normal)
+	The pod has its lost device again.
+
+_DeviceUpdated_ (Normal)
+	A change of the configuration has reached the running pod.
+
+_FilterOutdated_ (Warning)
+	The pod runs without the current packet filter of its network or pool.
+
+	See *Changes of a packet filter* in *netclaim*(5).
+
+_LeaseLost_ (Warning)
+	The pod's DHCP lease is not being renewed, or has ended.
+
+	See *netclaim-ipam-dhcp*(8).
+
+_LeftoverFreed_ (Warning)
+	statd frees a device that an interrupted prepare has left on the host. The claim gets the Event.
+
+_NetworkRecovered_ (Normal)
+	The pod has a carrier, a router or a lease again, or an address conflict is over.
+
+_NoCarrier_ (Warning)
+	The pod's device has no carrier.
+
+	See *Checks of a new interface* in *netclaim*(5).
+
+_OutsideLimits_ (Warning)
+	The pod keeps a device that the present _limits_ of its pool would refuse.
+
+	Delete the pod to enforce the limits. See *Limits* in *netclaim*(5).
+
+_ParameterIgnored_ (Warning)
+	The claim is prepared without a parameter that netclaim does not know. The claim gets the Event.
+
+	That happens with *--unknown-parameters*=_warn_, and for an unknown key in a pod's annotation of Multus.
+
+_PrepareFailed_ (Warning)
+	The node could not prepare the claim, or has refused it. The claim gets the Event, which has the cause.
+
+	*Refused* in *netclaim*(5) lists what statd refuses, and _docs/troubleshooting.md_ has remedies.
+
+_PrepareWaiting_ (Normal)
+	A prepare takes more than 2 seconds. The claim and its pod get the Event, which says what statd is
+	waiting for.
+
+_RouterSilent_ (Warning)
+	The network's router answers the node, but not the pod.
+
+	See *Checks of a new interface* in *netclaim*(5).
+
+; end list
+
+The node's configuration gets the Event _FieldsHidden_ if the API server hides some of its fields, because
+another CRD has replaced netclaim's. *netclaim-operatord*(8) describes the Events of the operator.
 
 # CHANGES OF THE CONFIGURATION
 

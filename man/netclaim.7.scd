@@ -155,6 +155,72 @@ netclaim notes in three places what it has prepared:
 - The alias of an interface contains the claim's UID. netclaim uses this _mark_ only to find
   devices that were left on the host.
 
+# PROBLEMS OF ALLOCATIONS
+
+An allocation is a device that a claim holds. It can have the following problems, of which the gravest
+is first. *statctl allocations -o json* lists them under _Problems_, and the metric _netclaim\_problems_
+counts them by kind.
+
+; begin list: problems
+; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
+
+_lost_
+	The kernel has taken the device, or its settings, from the claim.
+
+	See _docs/lost-devices.md_.
+
+_failed_
+	The last attempt to attach, repair, detach or free the device has failed.
+
+_name-taken_
+	The attach or repair has failed because another interface of the pod has the name that the device needs.
+	Create the pod again.
+
+_not-restored_
+	After a restart, the device's manager could not take control of the device again.
+
+_not-clean_
+	netclaim could not restore the device's settings after a pod used it. The device gets a taint, and no
+	other pod gets it.
+
+_impaired_
+	The pod has its device, but a feature that the device had is missing.
+
+_no-carrier_
+	The device has no carrier, for example because the cable is unplugged.
+
+_router-silent_
+	The router answers the node but not the pod, or STP blocks the pod's port.
+
+_address-conflict_
+	Another host has one of the pod's addresses.
+
+_filter_
+	The pod's packet filter is not that of the configuration.
+
+	See *Changes of a packet filter* in *netclaim*(5).
+
+_outdated_
+	The pod's interface lacks a change that a new pod would have.
+
+	See _docs/running-pods.md_.
+
+_udp-answers_
+	The pod lacks the nftables rules that correct the source address of its UDP answers.
+
+	The node lacks the kernel module _nf\_tables_. Load the module, and then restart the pod or statd.
+
+_not-renewed_
+	The pod's DHCP lease still runs, but is not being renewed.
+
+_no-lease_
+	The pod has lost its DHCP lease, and with it the address.
+
+_incomplete_
+	The device's manager could not apply a setting when the pod started.
+
+; end list
+
 # FAULTS OF DEVICES
 
 The device managers listen to the kernel's events, and report when something is wrong with a

@@ -16,6 +16,7 @@ import sys
 from collections.abc import Callable, Iterator
 
 import chart_values
+import reference_c_tables
 import reference_options
 from man_lists import Entry, ManList, lists_in, with_lists
 from man_markdown import Converter, page_as_markdown
@@ -56,6 +57,23 @@ SUBJECTS = (
         "a daemon. The manual page of each program has its commands, signals and exit statuses.",
         "options",
     ),
+    (
+        "metrics",
+        "Metrics",
+        "statd and the operator serve these metrics with `--metrics-address`. The metrics of pods' "
+        'traffic also need `--metrics-traffic`. A metric whose text begins with "Whether" is 1 '
+        "or 0. [Monitoring](../installation.md#monitoring) shows how to collect them.",
+        "metrics",
+    ),
+    (
+        "events",
+        "Events and problems",
+        "A node sends each Event for the pod, unless the entry names the claim. A problem is a "
+        "lasting state of a pod's device, which `kubectl netclaim pods` shows. "
+        "[netclaim-operatord(8)](man/netclaim-operatord.8.md) has the Events of the operator, and "
+        "[Troubleshooting](../troubleshooting.md) has remedies.",
+        ("events", "problems"),
+    ),
 )
 
 
@@ -63,6 +81,9 @@ def fill_lists(build: pathlib.Path, lists: list[ManList]) -> None:
     sources: dict[str, Callable[[ManList], list[Entry]]] = {
         "fields": Fields(build, lists).entries,
         "options": functools.partial(reference_options.entries, build),
+        "metrics": reference_c_tables.metrics,
+        "events": reference_c_tables.events,
+        "problems": reference_c_tables.problems,
     }
     for one in lists:
         one.fill(sources[one.kind](one))

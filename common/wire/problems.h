@@ -10,28 +10,46 @@
 
 #include "common/record/rec.h"
 
-/* The gravest first. */
+/* The gravest first. The comments are the manual's texts: run "make manifests" after a change. */
 enum problem_kind {
-	PROBLEM_LOST,   /* the kernel has taken the device, or its settings, from the claim */
-	PROBLEM_FAILED, /* the last attach, detach or free */
-	PROBLEM_NAME_TAKEN, /* that failure is a NAME_COLLISION, so the pod must be created again */
-	PROBLEM_NOT_RESTORED, /* its manager does not know it after a restart */
-	PROBLEM_NOT_CLEAN,    /* it could not be freed, so it has a taint */
-	PROBLEM_IMPAIRED,     /* the pod has it, without something that it had */
+	/* The kernel has taken the device, or its settings, from the claim. */
+	PROBLEM_LOST,
+	/* The last attempt to attach, repair, detach or free the device has failed. */
+	PROBLEM_FAILED,
+	/* The attach or repair has failed because another interface of the pod has the name that the device
+	 * needs. Create the pod again. */
+	PROBLEM_NAME_TAKEN,
+	/* After a restart, the device's manager could not take control of the device again. */
+	PROBLEM_NOT_RESTORED,
+	/* netclaim could not restore the device's settings after a pod used it. The device gets a taint, and no
+	 * other pod gets it. */
+	PROBLEM_NOT_CLEAN,
+	/* The pod has its device, but a feature that the device had is missing. */
+	PROBLEM_IMPAIRED,
+	/* The device has no carrier, for example because the cable is unplugged. */
 	PROBLEM_NO_CARRIER,
-	PROBLEM_ROUTER_SILENT, /* the router answers only the node, or STP blocks the pod's port */
-	PROBLEM_CONFLICT,      /* another host has one of its addresses */
-	PROBLEM_FILTER,        /* its packet filter is not that of the configuration */
-	PROBLEM_OUTDATED,      /* its link lacks a change that a new pod would have */
-	PROBLEM_UDP_ANSWERS, /* its pod lacks the rules for the answers of UDP servers */
-	PROBLEM_NOT_RENEWED, /* its DHCP lease still runs */
+	/* The router answers the node but not the pod, or STP blocks the pod's port. */
+	PROBLEM_ROUTER_SILENT,
+	/* Another host has one of the pod's addresses. */
+	PROBLEM_CONFLICT,
+	/* The pod's packet filter is not that of the configuration. */
+	PROBLEM_FILTER,
+	/* The pod's interface lacks a change that a new pod would have. */
+	PROBLEM_OUTDATED,
+	/* The pod lacks the nftables rules that correct the source address of its UDP answers. */
+	PROBLEM_UDP_ANSWERS,
+	/* The pod's DHCP lease still runs, but is not being renewed. */
+	PROBLEM_NOT_RENEWED,
+	/* The pod has lost its DHCP lease, and with it the address. */
 	PROBLEM_NO_LEASE,
-	PROBLEM_INCOMPLETE, /* what its manager said when it set it up */
+	/* The device's manager could not apply a setting when the pod started. */
+	PROBLEM_INCOMPLETE,
 	PROBLEM_MAX
 };
 extern const char *const problem_names[];
 
-/* A manager's error has these words if another interface of the pod has the name that a device needs. */
+/* A manager's error has these words if another interface of the pod has the name that a device needs. The
+ * problem is then PROBLEM_NAME_TAKEN. */
 #define NAME_COLLISION "interface name collision"
 
 struct problem {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * All metrics, each a row of the table at the end: its declaration, and its value or the function
- * that writes its samples. The man page netclaim-metrics(7) has the same rows; a test compares them.
+ * that writes its samples. "make manifests" copies the rows into netclaim-metrics(7).
  */
 #include "statd/status/scrape.h"
 
@@ -280,10 +280,10 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Whether the API server hides fields of the node's configuration."},
 			.put = put_fields_hidden},
 		{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
-			 "Calls of the kubelet and of the container runtime that were answered."},
+			 "Calls from the kubelet and the container runtime that statd has answered."},
 			.put = put_operations},
 		{{"netclaim_operation_duration_seconds", METRIC_HISTOGRAM, {"operation"},
-			 "Time from such a call to its answer."},
+			 "The time from a call of the kubelet or the runtime to its answer, including failed calls."},
 			.put = put_durations},
 		{{"netclaim_flows_in_flight", METRIC_GAUGE, {0},
 			 "Operations that are running, including those that statd started itself."},
@@ -295,10 +295,10 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Allocations of devices to claims on this node."},
 			.put = put_allocations},
 		{{"netclaim_allocation_problems", METRIC_GAUGE, {"manager", "pool"},
-			 "Allocations that have a problem, or whose last step is not completed."},
+			 "Allocations that have a problem other than incomplete, or whose last step has not finished."},
 			.put = put_problems},
 		{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, .put = put_problem_kinds},
-		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with a fault."}, .put = put_faults},
+		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with this fault."}, .put = put_faults},
 		{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
 			 "Differences between the records of statd and the kernel, the managers or the runtime."},
 			.put = put_differences},
@@ -316,7 +316,7 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Attempts to bring the ResourceSlices up to date."},
 			.put = put_publications},
 		{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {0},
-			 "When the ResourceSlices last matched the devices after an attempt."},
+			 "The time of the last successful attempt to update the ResourceSlices, in seconds since 1970."},
 			.put = put_last_publication},
 		{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
 			 "Whether the daemon is connected to statd."},
@@ -338,8 +338,8 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"process_virtual_memory_bytes", METRIC_GAUGE, {0}, "Virtual memory of statd."},
 			.value = process->virtual_bytes},
 		{{"process_open_fds", METRIC_GAUGE, {0}, "Open descriptors of statd."}, .value = process->open_fds},
-		{{"process_max_fds", METRIC_GAUGE, {0}, "Limit of open descriptors."}, .value = process->max_fds},
-		{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, since 1970."},
+		{{"process_max_fds", METRIC_GAUGE, {0}, "The limit of statd's open descriptors."}, .value = process->max_fds},
+		{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, in seconds since 1970."},
 			.value = (double)to->s->started_ms / 1000},
 	};
 

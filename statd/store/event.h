@@ -12,28 +12,52 @@
 struct claim_ref;
 struct kube;
 
+/* The comments are the manual's texts: run "make manifests" after a change. The pod gets an Event unless its
+ * comment says otherwise. */
 enum event_reason {
-	EVENT_PREPARE_FAILED, /* claim */
-	EVENT_PARAMETER_IGNORED, /* claim: it is prepared without one that is not known */
-	EVENT_ATTACH_FAILED,  /* pod */
-	EVENT_ATTACHED_LATE,  /* pod: its containers ran without the device for a while */
-	EVENT_ATTACH_INCOMPLETE, /* pod: the device is not all that it could be */
-	EVENT_LEASE_LOST,     /* pod: its address is no longer its own */
-	EVENT_LEFTOVER_FREED, /* claim: what an interrupted preparation had left */
-	EVENT_PREPARE_WAITS,  /* claim and pod: what its prepare waits for */
-	EVENT_ATTACH_WAITS,   /* pod: what its attach waits for */
-	EVENT_OUTSIDE_LIMITS, /* pod: its device would be refused under the present limits */
-	EVENT_ADDRESS_SKIPPED,  /* pod: another host has an address of its pool */
-	EVENT_ADDRESS_CONFLICT, /* pod: something else has its address */
-	EVENT_DEVICE_LOST,      /* pod: the kernel has taken its device */
-	EVENT_DEVICE_REPAIRED,  /* pod: it has that again */
-	EVENT_DEVICE_IMPAIRED,  /* pod: its device lacks something that it had */
-	EVENT_FILTER_FAILED,    /* pod: it runs without the filter that it is to have */
-	EVENT_DEVICE_UPDATED,   /* pod: its device has got a change of the configuration */
-	EVENT_DEVICE_OUTDATED,  /* pod: its device cannot get a change */
-	EVENT_NO_CARRIER,       /* pod */
-	EVENT_ROUTER_SILENT,    /* pod: its router answers the node only */
-	EVENT_NETWORK_RECOVERED, /* pod: it has a carrier, a router or a lease again, or a conflict is over */
+	/* The node could not prepare the claim, or has refused it. The claim gets the Event, which has the cause. */
+	EVENT_PREPARE_FAILED,
+	/* The claim is prepared without a parameter that netclaim does not know. The claim gets the Event. */
+	EVENT_PARAMETER_IGNORED,
+	/* netclaim cannot move a device into the pod. The Event has the cause. */
+	EVENT_ATTACH_FAILED,
+	/* The pod has got its device, but its containers ran without the device for a while. */
+	EVENT_ATTACHED_LATE,
+	/* The pod has started, but its device lacks something, such as a carrier or a setting. */
+	EVENT_ATTACH_INCOMPLETE,
+	/* The pod's DHCP lease is not being renewed, or has ended. */
+	EVENT_LEASE_LOST,
+	/* statd frees a device that an interrupted prepare has left on the host. The claim gets the Event. */
+	EVENT_LEFTOVER_FREED,
+	/* A prepare takes more than 2 seconds. The claim and its pod get the Event, which says what statd is
+	 * waiting for. */
+	EVENT_PREPARE_WAITS,
+	/* An attach takes more than 2 seconds. The Event says what statd is waiting for. */
+	EVENT_ATTACH_WAITS,
+	/* The pod keeps a device that the present `limits` of its pool would refuse. */
+	EVENT_OUTSIDE_LIMITS,
+	/* Another host has an address of the address pool, so the pod got the next address. */
+	EVENT_ADDRESS_SKIPPED,
+	/* Another host or device has the pod's address. The pod keeps the address. */
+	EVENT_ADDRESS_CONFLICT,
+	/* The kernel has removed the pod's device. */
+	EVENT_DEVICE_LOST,
+	/* The pod has its lost device again. */
+	EVENT_DEVICE_REPAIRED,
+	/* The pod has its device, but a feature that the device had is missing. */
+	EVENT_DEVICE_IMPAIRED,
+	/* The pod runs without the current packet filter of its network or pool. */
+	EVENT_FILTER_FAILED,
+	/* A change of the configuration has reached the running pod. */
+	EVENT_DEVICE_UPDATED,
+	/* A change of the configuration has not reached the running pod. */
+	EVENT_DEVICE_OUTDATED,
+	/* The pod's device has no carrier. */
+	EVENT_NO_CARRIER,
+	/* The network's router answers the node, but not the pod. */
+	EVENT_ROUTER_SILENT,
+	/* The pod has a carrier, a router or a lease again, or an address conflict is over. */
+	EVENT_NETWORK_RECOVERED,
 	EVENT_REASON_MAX
 };
 

@@ -58,6 +58,14 @@ def test_each_value_of_the_chart_is_in_the_reference() -> None:
     assert sorted(listed) == sorted(path[1:] for path, _, _ in fields_in(schema, ""))
 
 
+def test_each_metric_of_the_programs_is_in_the_reference(builddir: pathlib.Path) -> None:
+    """Also one that is declared in a file that no manual page names."""
+    programs = b"".join((builddir / name).read_bytes() for name in ("statd", "operatord"))
+    names = {name.decode() for name in re.findall(rb"\0(netclaim_\w+)(?=\0)", programs)}
+    page = (ROOT / "docs/reference/metrics.md").read_text()
+    assert len(names) > 50 and names == set(re.findall(r"^### `(netclaim_\w+)`", page, re.M))
+
+
 @pytest.mark.parametrize("path", sorted(ROOT.glob("k8s/crds/*.yaml")), ids=lambda path: path.stem)
 def test_texts_leave_room_in_a_crd(path: pathlib.Path) -> None:
     """Client-side kubectl apply copies the CRD into an annotation, which holds 256 KiB."""
