@@ -26,7 +26,7 @@ from website import ROOT, anchor
 NOTICE = '<!-- Do not edit: "make manifests" writes this file from {}. -->\n\n'
 # The file, its title and first paragraph, and how the commands of its lists begin. A list is in
 # the first file that matches.
-SUBJECTS = (
+SUBJECTS: tuple[tuple[str, str, str, str | tuple[str, ...]], ...] = (
     (
         "networks",
         "Fields of a network",

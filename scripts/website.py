@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
 """website.py [OUT MAN...]: makes a static site in OUT: each *.md of the repository becomes a page, and so does each manual page
-MAN. The table "Documentation" in README.md is the navigation. A long page gets a table of contents, and search.html searches an index of
+MAN and each example. The table "Documentation" in README.md is the navigation. A long page gets a table of contents, and search.html searches an index of
 all sections in the browser (website.js). The site needs no server and loads nothing from another host.
 
 It checks all links first. Without arguments it does nothing else, and then needs only Python.
@@ -22,6 +22,7 @@ MAN_NAME = r"\b((?:netclaim|statctl)[\w-]*)(</b>|`)?\((\d)\)"
 MARKDOWN_LINK = r"(?<!!)\[([^]]*)\]\(([^)\s]+)\)"
 HOME = pathlib.Path("README.md")
 MAN_AS_MARKDOWN = pathlib.Path("docs/reference/man")  # the site has the manual pages themselves instead
+EXAMPLES = sorted(path.relative_to(ROOT) for name in ("examples", "lan", "rails") for path in ROOT.glob(f"k8s/{name}/*.yaml"))
 SEARCH = pathlib.Path("search.md")  # no file: the place of the search page
 # A page with so many headings and characters has a table of contents.
 LONG_PAGE_HEADINGS = 4
@@ -67,7 +68,7 @@ def without_code(text):
     return re.sub(r"^\t.*$", "", text, flags=re.MULTILINE)
 
 
-def anchor(heading, _separator="-"):
+def anchor(heading: str, _separator: str = "-") -> str:
     """The name that code hosting platforms give a heading, so that a link works there and here."""
     return re.sub(r"[^\w\- ]", "", heading.strip().lower()).replace(" ", "-")
 
@@ -101,7 +102,7 @@ def place_of(path):
     """Where the page of this file is in the site, or None if it has none."""
     if path.suffix == ".md":
         return path.with_name("index.html") if path.stem == "README" else path.with_suffix(".html")
-    return path.with_suffix(".html") if path.suffix == ".scd" else None
+    return path.with_suffix(".html") if path.suffix == ".scd" or path in EXAMPLES else None
 
 
 def in_man_page(file: pathlib.Path, fragment: str) -> tuple[pathlib.Path, str]:
@@ -150,6 +151,10 @@ def render_man(page):
     # Sections become h2 and subsections h3, as in the other pages; which levels mandoc uses depends on its version.
     text = re.sub(r'<h\d( class="S([hs])".*?)</h\d>', lambda m: "<h{0}{1}</h{0}>".format(2 if m[2] == "h" else 3, m[1]), text, flags=re.DOTALL)
     return f"<h1>{man_title(page)}</h1>\n{text}"
+
+
+def render_example(path: pathlib.Path) -> str:
+    return f"<h1>{path}</h1>\n<pre><code>{html.escape((ROOT / path).read_text(), quote=False)}</code></pre>"
 
 
 def man_title(page: pathlib.Path) -> str:
@@ -230,11 +235,12 @@ def search_index(pages: dict[pathlib.Path, list[Section]]) -> str:
 
 
 def navigation(mans):
-    """Groups of (title, path): the tables in README.md, and the manual pages."""
+    """Groups of (title, path): the tables in README.md, the manual pages and the examples."""
     table = (ROOT / "README.md").read_text().split("\n## Documentation\n")[1].split("\n## ")[0]
     groups = {heading: [(title, pathlib.Path(target)) for title, target in re.findall(r"^\| " + MARKDOWN_LINK, rows, re.MULTILINE)]
               for heading, rows in re.findall(r"^\| (.+) \| \|\n((?:\|.*\n)+)", table, re.MULTILINE)}
-    return {**groups, "Manual pages": [(man_title(man), pathlib.Path(f"man/{man.name}.scd")) for man in mans]}
+    return {**groups, "Manual pages": [(man_title(man), pathlib.Path(f"man/{man.name}.scd")) for man in mans],
+            "Examples": [(str(path.relative_to("k8s")).removeprefix("examples/"), path) for path in EXAMPLES]}
 
 
 def render_navigation(groups, path):
@@ -258,6 +264,7 @@ def write_site(out, mans):
     groups = navigation(mans)
     pages = {path: render((ROOT / path).read_text()) for path in markdown_files() if path.parent != MAN_AS_MARKDOWN}
     pages |= {pathlib.Path(f"man/{man.name}.scd"): render_man(man) for man in mans}
+    pages |= {path: render_example(path) for path in EXAMPLES}
     sections = {path: sections_of(content) for path, content in pages.items()}
     (out / "search-index.js").write_text(search_index(sections))
 

@@ -200,7 +200,8 @@ def test_map_has_every_directory_and_feature():
 def test_top_lists_every_page():
     """Its table is the navigation of the web site."""
     table = (ROOT / "README.md").read_text().split("\n## Documentation\n")[1].split("\n## ")[0]
-    assert [page.name for page in ROOT.glob("docs/*.md") if f"](docs/{page.name}) |" not in table] == []
+    pages = [page.relative_to(ROOT) for page in (*ROOT.glob("docs/*.md"), *ROOT.glob("docs/reference/*.md"))]
+    assert [page for page in pages if f"]({page}) |" not in table] == []
 
 
 def test_network_of_the_top_is_accepted(builddir):

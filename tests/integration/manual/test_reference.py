@@ -61,7 +61,7 @@ def test_each_value_of_the_chart_is_in_the_reference() -> None:
 def test_each_metric_of_the_programs_is_in_the_reference(builddir: pathlib.Path) -> None:
     """Also one that is declared in a file that no manual page names."""
     programs = b"".join((builddir / name).read_bytes() for name in ("statd", "operatord"))
-    names = {name.decode() for name in re.findall(rb"\0(netclaim_\w+)(?=\0)", programs)}
+    names = {name.decode() for name in re.findall(rb"(netclaim_\w+)\0", programs)}
     page = (ROOT / "docs/reference/metrics.md").read_text()
     assert len(names) > 50 and names == set(re.findall(r"^### `(netclaim_\w+)`", page, re.M))
 

@@ -87,6 +87,19 @@ def check_index(site: pathlib.Path) -> None:
     assert "<runtime-dir> (connect)" in index["netnsd/index.html#privileges"]["text"]
 
 
+def check_reference_and_examples(site: pathlib.Path) -> None:
+    index = index_of(site)
+    assert "by default 64" in index["docs/reference/networks.html#networkscount"]["text"]
+    networks = (site / "docs/reference/networks.html").read_text()
+    assert 'href="../../man/netclaim.5.html#Packet_filters"' in networks
+    assert not (site / "docs/reference/man").exists()
+    assert "kind: DeviceClass" in index["k8s/examples/dpdk.html"]["text"]
+    assert (
+        'href="../k8s/examples/dpdk.html"'
+        in (site / "docs/dpdk.html").read_text().split("<nav id")[0]
+    )
+
+
 @pytest.mark.slow
 def test_links_contents_and_index(site: pathlib.Path) -> None:
     """One test, so that only one of pytest's processes makes the site."""
@@ -94,6 +107,7 @@ def test_links_contents_and_index(site: pathlib.Path) -> None:
     check_tags(site)
     check_contents(site)
     check_index(site)
+    check_reference_and_examples(site)
 
 
 @pytest.fixture
