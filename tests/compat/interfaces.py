@@ -11,7 +11,7 @@ import re
 import yaml
 
 OPTION = re.compile(r"^  (?:-(\w), |    )--([\w-]+)(=\S+)?(.*\n(?: {8,}\S.*\n)*)", re.MULTILINE)
-METRIC = re.compile(r"^\*(\w+)\*(.*) \((counter|gauge|histogram)\)$", re.MULTILINE)
+METRIC = re.compile(r"\*(\w+)\*([^*\n]*) \((counter|gauge|histogram)\)")  # a line may have two
 UPPER_BOUNDS = ("maximum", "maxItems", "maxLength", "maxProperties")
 LOWER_BOUNDS = ("minimum", "minItems", "minLength")
 
