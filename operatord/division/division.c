@@ -6,6 +6,8 @@
  *
  * A decision takes time for every node. It is therefore made only if something has changed that it reads:
  * the configurations, the ledger, the time, or the division_facts_of() a node that an event has touched.
+ * If only the needs of some nodes have changed, it takes only from these nodes, and gives only within the
+ * scope of scope.h. The result is that of a whole division.
  *
  * The addresses of Nodes, Services and Multus's pods are in no part. They are not in the ledger either: each decision reads them anew.
  * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
@@ -18,6 +20,7 @@
 #include "common/record/json_member.h"
 #include "operatord/division/division_facts.h"
 #include "operatord/division/giving.h"
+#include "operatord/division/scope.h"
 #include "operatord/division/stock.h"
 #include "operatord/division/usage.h"
 
@@ -70,25 +73,31 @@ static struct ip_set unknown_of(const struct row *row, const struct ip_set *addr
 	return unknown;
 }
 
+static void append_in_scope(
+	const struct division *d, struct ip_set *to, const struct ip_set *addresses)
+{
+	cleanup_ip_set struct ip_set common =
+		d->is_whole ? (struct ip_set){0} : ip_set_common(addresses, &d->scope);
+
+	ip_set_append_all(to, d->is_whole ? addresses : &common);
+}
+
 static void collect_taken(struct division *d)
 {
 	ip_set_fini(&d->taken);
 	FOR_EACH_NODE (row, d->w) {
-		ip_set_append_all(&d->taken, &row->draft.part);
-		ip_set_append_all(&d->taken, &row->draft.retired);
+		append_in_scope(d, &d->taken, &row->draft.part);
+		append_in_scope(d, &d->taken, &row->draft.retired);
 	}
 	ip_set_sort(&d->taken);
 }
 
-static bool has_unknown_ranges(const struct world *w)
+static bool has_unknown_ranges(const struct row *row)
 {
-	FOR_EACH_NODE (row, w) {
-		cleanup_ip_set struct ip_set unknown = unknown_of(row, &row->ranges);
+	cleanup_ip_set struct ip_set unknown = ip_set_without(&row->ranges, &row->holding.part);
 
-		if (unknown.n > 0)
-			return true;
-	}
-	return false;
+	ip_set_remove(&unknown, &row->holding.retired);
+	return unknown.n > 0;
 }
 
 /* A node keeps ranges that the ledger does not have: the ledger was lost or restored from a backup, or its
@@ -98,7 +107,9 @@ static void adopt_ranges(struct division *d)
 {
 	cleanup_ip_set struct ip_set all = {0}, contested = {0};
 
-	if (!has_unknown_ranges(d->w))
+	FOR_EACH_NODE (row, d->w)
+		d->w->divided.has_adopted |= has_unknown_ranges(row);
+	if (!d->w->divided.has_adopted)
 		return;
 	FOR_EACH_NODE (row, d->w)
 		ip_set_append_all(&all, &row->ranges);
@@ -199,15 +210,11 @@ static void collect_reserved(struct world *w)
 	}
 }
 
-static void retire_reserved(struct division *d)
+static void retire_reserved(const struct division *d, struct row *row)
 {
-	collect_reserved(d->w);
-	FOR_EACH_NODE (row, d->w) {
-		cleanup_ip_set struct ip_set found =
-			ip_set_common(&row->draft.part, &d->w->reserved);
+	cleanup_ip_set struct ip_set found = ip_set_common(&row->draft.part, &d->w->reserved);
 
-		retire(row, &found);
-	}
+	retire(row, &found);
 }
 
 /* Pods that began before the division have addresses from anywhere in the range. */
@@ -251,7 +258,7 @@ static void retire_contested(struct division *d)
 	cleanup_ip_set struct ip_set retired = {0};
 
 	FOR_EACH_NODE (row, d->w)
-		ip_set_append_all(&retired, &row->draft.retired);
+		append_in_scope(d, &retired, &row->draft.retired);
 	d->shared = sort_and_find_overlaps(&retired);
 	FOR_EACH_NODE (row, d->w) {
 		cleanup_ip_set struct ip_set contested =
@@ -262,20 +269,22 @@ static void retire_contested(struct division *d)
 	}
 }
 
-/* --- the whole division ------------------------------------------------------------------- */
+/* --- one division ------------------------------------------------------------------------- */
 
 static void count_addresses(const struct division *d)
 {
 	cleanup_ip_set struct ip_set retired = {0};
 
 	FOR_EACH_NODE (row, d->w)
-		ip_set_append_all(&retired, &row->draft.retired);
+		append_in_scope(d, &retired, &row->draft.retired);
 	ip_set_sort(&retired);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			cleanup_ip_set struct ip_set unclaimed =
-				ip_set_without(&supply->ranges, &d->taken);
+			cleanup_ip_set struct ip_set unclaimed = {0};
 
+			if (!supply->is_due)
+				continue;
+			unclaimed = ip_set_without(&supply->ranges, &d->taken);
 			supply->n_free = ip_set_count(&unclaimed);
 			supply->n_retired = ip_set_count_common(&supply->ranges, &retired);
 		}
@@ -304,17 +313,31 @@ static void set_times(const struct division *d, struct row *row)
 		(draft->is_gone && may_have_pods(row) ? d->hold_s : MIN(d->hold_s, SETTLE_S));
 }
 
+static void take_from(struct division *d, struct row *row)
+{
+	release(d, row);
+	retire_unwanted(row);
+	retire_if_stopping(row);
+	retire_strays(d, row);
+	retire_in_new_space(row);
+	retire_reserved(d, row);
+	if (d->is_whole)
+		return;
+	scope_add_draft(&d->scope, row);
+	scope_mark_needs(row);
+}
+
 static void divide(struct division *d)
 {
-	adopt_ranges(d);
-	FOR_EACH_NODE (row, d->w) {
-		release(d, row);
-		retire_unwanted(row);
-		retire_if_stopping(row);
-		retire_strays(d, row);
-		retire_in_new_space(row);
+	if (d->is_whole) {
+		adopt_ranges(d);
+		collect_reserved(d->w);
 	}
-	retire_reserved(d);
+	FOR_EACH_NODE (row, d->w)
+		if (row->is_due)
+			take_from(d, row);
+	if (!d->is_whole)
+		scope_close(&d->scope, d->w);
 	retire_contested(d);
 	collect_taken(d);
 	ip_set_add(&d->taken, &d->w->reserved);
@@ -324,24 +347,69 @@ static void divide(struct division *d)
 		set_times(d, row);
 }
 
-static void forget_last_division(struct world *w, int64_t now_s)
+/* Whether more has changed than the needs of some nodes. adopt_ranges() compares all nodes and networks. */
+static bool needs_whole_division(const struct world *w)
+{
+	if (!w->divided.is_current || w->divided.has_adopted)
+		return true;
+	FOR_EACH_NODE (row, w)
+		if (row->is_due && has_unknown_ranges(row))
+			return true;
+	return false;
+}
+
+static void forget_last_division(struct world *w)
 {
 	struct divided *last = &w->divided;
 
 	ip_set_fini(&last->ranges);
-	ip_set_fini(&last->scarce);
-	*last = (struct divided){.is_current = true, .at_s = now_s, .next_s = INT64_MAX};
+	*last = (struct divided){.is_current = true, .next_s = INT64_MAX};
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->rows = NULL;
 		ip_set_add(&last->ranges, &c->spec.ranges);
-		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			c->spec.supplies[i].n_short = 0;
 	}
-	FOR_EACH_NODE (row, w) {
-		holding_copy(&row->draft, &row->holding);
+	FOR_EACH_NODE (row, w)
 		if (row->owner)
 			LL_PREPEND2(row->owner->rows, row, next_of_owner);
+}
+
+/* A draft that the ledger does not have yet is made anew, and so is all that may depend on it. */
+static void reset_drafts(struct division *d)
+{
+	for (struct config *c = d->w->configs; c; c = c->hh.next)
+		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
+			supply->is_due = d->is_whole || supply->is_contended;
+			supply->n_short = 0;
+		}
+	FOR_EACH_NODE (row, d->w) {
+		if (row->has_draft && !d->is_whole)
+			scope_add_draft(&d->scope, row);
+		row->is_due |= d->is_whole || row->has_draft;
+		if (row->is_due)
+			holding_copy(&row->draft, &row->holding);
 	}
+}
+
+/* The facts of every node depend on the scarce ranges. */
+static void record_results(struct world *w, bool has_scarce_changed)
+{
+	FOR_EACH_NODE (row, w) {
+		row->has_draft = !holding_equal(&row->draft, &row->holding);
+		if (row->is_due || row->has_draft || has_scarce_changed)
+			row->facts = division_facts_of(w, row);
+		row->is_due = false;
+	}
+	w->divided.has_due_rows = w->ledger.is_full = false;
+	world_ledger_find_due(w);
+}
+
+static void compare_facts(struct world *w, struct row *row)
+{
+	const struct division_facts facts = division_facts_of(w, row);
+
+	w->divided.is_current &= facts.standing == row->facts.standing;
+	row->is_due |= facts.needs != row->facts.needs;
+	w->divided.has_due_rows |= row->is_due;
 }
 
 bool division_is_current(struct world *w, int64_t now_s)
@@ -352,28 +420,32 @@ bool division_is_current(struct world *w, int64_t now_s)
 		w->multus_pods.has_changed || now_s >= last->next_s ||
 		(w->ledger.is_due && now_s >= last->at_s + DRAFT_S))
 		last->is_current = false;
-	for (const struct row *row; (row = world_next_touched(w));)
-		last->is_current = last->is_current && row->facts == division_facts_of(w, row);
-	return last->is_current;
+	for (struct row *row; (row = world_next_touched(w));)
+		if (last->is_current)
+			compare_facts(w, row);
+	return last->is_current && !last->has_due_rows;
 }
 
 int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 {
 	struct division d = {.w = w, .hold_s = hold_s, .now_s = now_s};
+	cleanup_ip_set struct ip_set scarce_before = {0};
 
 	if (division_is_current(w, now_s))
 		return w->divided.next_s;
 	w->n_changes++;
-	forget_last_division(w, now_s);
+	scarce_before = w->divided.scarce;
+	w->divided.scarce = (struct ip_set){0};
+	d.is_whole = needs_whole_division(w);
+	if (d.is_whole)
+		forget_last_division(w);
+	w->divided.at_s = now_s;
+	reset_drafts(&d);
 	if (w->ledger.is_usable)
 		divide(&d);
 	usage_explain_shortages(w);
-	FOR_EACH_NODE (row, w) {
-		row->facts = division_facts_of(w, row);
-		row->has_draft = !holding_equal(&row->draft, &row->holding);
-	}
-	w->ledger.is_full = false;
-	world_ledger_find_due(w);
+	record_results(w, !ip_set_equal(&scarce_before, &w->divided.scarce));
+	ip_set_fini(&d.scope);
 	ip_set_fini(&d.taken);
 	ip_set_fini(&d.shared);
 	ip_set_fini(&d.awaited);

@@ -6,7 +6,6 @@
  */
 #include "operatord/division/division_facts.h"
 
-#include "common/kube/objects/address_parts.h"
 #include "operatord/division/stock.h"
 
 struct facts {
@@ -54,43 +53,31 @@ static void add_outside_part(struct facts *f, const struct world *w, const struc
 		add_use_of(f, row, &outside);
 }
 
-static bool has_room(const struct row *row, const struct supply *supply)
-{
-	const struct stock stock = stock_of(row, supply);
-
-	if (stock.n_spans > MAX_SPANS)
-		return false;
-	if (supply->per_node)
-		return stock.n == supply->per_node;
-	return supply->is_fixed ? stock.n == 0
-				: part_has_room(stock.n, stock.n - stock.n_unused);
-}
-
-static void add_supplies(struct facts *f, const struct row *row)
+static void add_supplies(struct facts *standing, struct facts *f, const struct row *row)
 {
 	for (size_t i = 0; row->owner && i < row->owner->spec.n_supplies; i++) {
 		const struct supply *supply = &row->owner->spec.supplies[i];
 
 		if (!draws_from(row, supply)) {
-			ADD_NUMBERS(f, i, false);
+			ADD_NUMBERS(standing, i);
 		} else if (!has_room(row, supply)) {
-			ADD_NUMBERS(f, i, true);
+			ADD_NUMBERS(f, i);
 			add_use_of(f, row, &supply->ranges);
 		}
 	}
 }
 
-uint64_t division_facts_of(const struct world *w, const struct row *row)
+struct division_facts division_facts_of(const struct world *w, const struct row *row)
 {
 	const struct ip_set *scarce = &w->divided.scarce;
 	const struct node_status *s = &row->status;
 	const struct holding *h = &row->holding;
-	struct facts f = {0};
+	struct facts standing = {0}, f = {0};
 
-	ADD_NUMBERS(
-		&f, row->is_node, row->is_down, row->is_stopping, row->is_off, row->is_kept);
+	ADD_NUMBERS(&standing, row->is_node, row->is_down, row->is_stopping, row->is_off,
+		row->is_kept);
 	add_outside_part(&f, w, row);
-	add_supplies(&f, row);
+	add_supplies(&standing, &f, row);
 	if (ip_set_count_common(scarce, &row->draft.part) > 0 ||
 		(row->variant && ip_set_count_common(scarce, &row->variant->ranges) > 0))
 		add_use_of(&f, row, scarce);
@@ -100,12 +87,12 @@ uint64_t division_facts_of(const struct world *w, const struct row *row)
 		add_use_of(&f, row, &w->divided.ranges);
 	}
 	if (!f.is_restless && !row->is_off)
-		return f.hash;
+		return (struct division_facts){standing.hash, f.hash};
 	ADD_NUMBERS(&f, row->exists, (uint64_t)row->generation, row->report == REPORT_NONE,
 		row->is_silent, row->is_off && (row->write.call || row->write.expected),
 		s->reports_in_use, s->is_in_use_current, s->reports_wants, s->in_use.n > 0,
 		(uint64_t)h->generation, (uint64_t)h->until_s, h->is_gone);
 	add_set(&f, &h->part);
 	add_set(&f, &h->retired);
-	return f.hash;
+	return (struct division_facts){standing.hash, f.hash};
 }

@@ -423,6 +423,14 @@ static bool is_kept_for_pods(const struct giving *g)
 	return false;
 }
 
+static bool has_waiting_pods(const struct giving *g)
+{
+	for (const struct row *row = g->rows; row; row = row->next_of_supply)
+		if (pods_waiting(row, g->supply) > 0)
+			return true;
+	return false;
+}
+
 /* The counterpart of waits_for_pod(). */
 static void retire_unused_fixed(const struct giving *g)
 {
@@ -453,6 +461,7 @@ static void serve_supply(struct division *d, const struct config *c, struct supp
 			supply->n_short += g.n_idle;
 		}
 	}
+	supply->is_contended = supply->n_short + g.n_idle > 0 || has_waiting_pods(&g);
 	giving_end(&g);
 }
 
@@ -460,8 +469,10 @@ void give_addresses(struct division *d)
 {
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			serve_waiting_pods(d, c, &c->spec.supplies[i]);
+			if (c->spec.supplies[i].is_due)
+				serve_waiting_pods(d, c, &c->spec.supplies[i]);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			serve_supply(d, c, &c->spec.supplies[i]);
+			if (c->spec.supplies[i].is_due)
+				serve_supply(d, c, &c->spec.supplies[i]);
 }

@@ -9,6 +9,9 @@
 struct division {
 	struct world *w;
 	int64_t hold_s, now_s;
+	bool is_whole; /* all nodes and supplies are due */
+	struct ip_set
+		scope; /* unless is_whole: see scope.h; the other sets are complete only in it */
 	struct ip_set taken;   /* by any node: in its part, retired, or as its own address */
 	struct ip_set shared;  /* retired by several nodes */
 	struct ip_set awaited; /* the ranges in which a pod waits, and gets no address yet */
@@ -22,6 +25,6 @@ static inline bool division_time_has_come(const struct division *d, int64_t at_s
 	return at_s <= d->now_s;
 }
 
-/* Changes the drafts, and sets the results of each supply and the scarce ranges. taken and shared
+/* Changes the drafts, and sets the results of each due supply and the scarce ranges. taken and shared
  * must be set. */
 void give_addresses(struct division *d);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/division/stock.h"
 
+#include "common/kube/objects/address_parts.h"
 #include "common/record/json_member.h"
 
 /* For addressesPerNode and for pods that wait. Releases after 0.2.0 accept 64 ranges, for both families. */
@@ -18,9 +19,20 @@ struct stock stock_of(const struct row *row, const struct supply *supply)
 		.n_spans = own.n};
 }
 
-/* The supply of the other family in the same pool, or NULL. That of IPv4 comes first. */
-static const struct supply *other_family(
-	const struct node_spec *spec, const struct supply *supply)
+bool has_room(const struct row *row, const struct supply *supply)
+{
+	const struct stock stock = stock_of(row, supply);
+
+	if (stock.n_spans > MAX_SPANS)
+		return false;
+	if (supply->per_node)
+		return stock.n == supply->per_node;
+	return supply->is_fixed ? stock.n == 0
+				: part_has_room(stock.n, stock.n - stock.n_unused);
+}
+
+/* The supply of IPv4 comes first. */
+const struct supply *other_family(const struct node_spec *spec, const struct supply *supply)
 {
 	const size_t at = (size_t)(supply - spec->supplies),
 		     other = supply->is_v6 ? at - 1 : at + 1;

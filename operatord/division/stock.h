@@ -14,6 +14,10 @@ struct stock {
 };
 
 struct stock stock_of(const struct row *row, const struct supply *supply);
+/* Whether the node's part of the supply can stay as it is while no pod waits. */
+bool has_room(const struct row *row, const struct supply *supply);
+/* The supply of the other family in the same pool, or NULL. */
+const struct supply *other_family(const struct node_spec *spec, const struct supply *supply);
 /* How many pods of the node wait for an address of this supply of its owner. */
 uint64_t pods_waiting(const struct row *row, const struct supply *supply);
 /* Whether the node reports that it cannot offer the supply's network. */

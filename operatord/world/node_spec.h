@@ -32,6 +32,8 @@ struct supply {
 	uint64_t per_node;    /* 0: as many as a node needs */
 
 	/* results of the division */
+	bool is_due;       /* it is in the division's scope */
+	bool is_contended; /* it is scarce, or pods wait for it; then each division includes it */
 	uint64_t n_free, n_retired;
 	size_t n_short;         /* nodes that need addresses, and get none */
 	const char *short_node; /* one of them; valid until the next event */

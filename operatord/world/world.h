@@ -70,6 +70,12 @@ struct write {
 	bool is_only_part; /* the node's last report stays valid */
 };
 
+/* Hashes of what a division reads of one node. */
+struct division_facts {
+	uint64_t standing; /* its state, and the supplies that it draws from: these concern all networks */
+	uint64_t needs;    /* the rest */
+};
+
 struct row {
 	UT_hash_handle hh; /* by name */
 	char *name;
@@ -113,19 +119,20 @@ struct row {
 	struct config *owner; /* NULL: no configuration has the node */
 	const struct variant *variant; /* of the owner's spec; NULL without an owner */
 	struct row *next_of_owner, *next_of_supply;
-	bool is_off;          /* an administrator has declared that no pod of the node has an address */
-	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
-	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
 	char *wanted_shortages;
 	uint64_t compared;    /* hash of the variant that wanted and has_spec are valid for; 0: none */
 	uint64_t wanted;      /* hash of that spec with the node's part */
 	uint64_t held;        /* hash of the variant if the NodeConfig was seen to have it; 0: not */
-	uint64_t facts;       /* division_facts_of() at the last division */
+	struct division_facts facts; /* at the last division */
 	struct holding draft; /* what the ledger should have */
+	bool is_off;          /* an administrator has declared that no pod of the node has an address */
+	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
+	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
+	bool is_due;          /* the next division makes its draft anew */
 	bool is_unstorable; /* the server refuses that spec, because its CRD lacks a field */
 	bool recreate; /* the server does not let this NodeConfig become what it should be */
 	enum step step;
@@ -201,7 +208,9 @@ struct world_ledger {
 
 /* The last division. */
 struct divided {
-	bool is_current; /* nothing but the touched rows has changed since */
+	bool is_current; /* nothing but the touched rows and the due rows has changed since */
+	bool has_due_rows;
+	bool has_adopted; /* a NodeConfig had ranges that the ledger lacks */
 	int64_t at_s, next_s; /* wall clock: when it was made, and when it must be repeated */
 	struct ip_set ranges; /* of all ClusterConfigs */
 	struct ip_set scarce; /* ranges in which a node lacks addresses, or that several NodeConfigs have */

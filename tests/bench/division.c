@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Prints how long operatord's own code takes, without an API server. Each line has: nodes, networks,
+ * Prints the CPU time of operatord's own code, without an API server. Each line has: nodes, networks,
  * whether the Nodes' own addresses are scattered through the ranges; the nanoseconds until all nodes
- * have a NodeConfig and have reported, of one report of a pod, and of a whole division; the bytes of
+ * have a NodeConfig and have reported, of one report of a pod, of a whole division, of a report that
+ * enlarges a part, and of that report with all decisions until the node has its part; the bytes of
  * the ledger, and of its largest ConfigMap; the KiB that are allocated.
+ *
+ * division_measures.py also compiles this file against the last release.
  */
 #include <malloc.h>
+#include <time.h>
 
 #include "operatord/division/division.h"
 #include "operatord/writes/ledger_plan.h"
@@ -14,6 +18,7 @@
 #define SMALLEST 1250
 #define TIMES    5
 #define REPORTS  200
+#define GROWTHS  9
 #define WRITES   16 /* NodeConfigs between two decisions */
 
 struct cluster {
@@ -21,6 +26,14 @@ struct cluster {
 	unsigned version;
 	size_t head_bytes, page_bytes[LEDGER_PAGES];
 };
+
+static uint64_t cpu_ns(void)
+{
+	struct timespec now;
+
+	(void)clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
+	return (uint64_t)now.tv_sec * 1000000000 + (uint64_t)now.tv_nsec;
+}
 
 /* Returns as world_event() does. Takes the object. */
 static bool tell(struct cluster *c, enum source source, json_t *object)
@@ -63,12 +76,13 @@ static void write_ledger(struct cluster *c)
 	} while (c->w.ledger.is_due || ledger_head_needs_tidying(&c->w));
 }
 
-/* The node's NodeConfig as the node has applied it, with one pod or none. */
-static json_t *node_config_of(const struct row *row, bool has_pod)
+/* The node's NodeConfig as the node has applied it, with pods that have the first n_pods addresses of this span. */
+static json_t *node_config_of(const struct row *row, struct ip_span span, uint64_t n_pods)
 {
 	json_t *networks = json_array();
-	char address[IP_TEXT_SIZE];
+	char in_use[IP_SPAN_TEXT_SIZE];
 
+	span.last = ip_after(span.first, n_pods - 1);
 	for (size_t i = 0; i < row->owner->spec.n_entries; i++)
 		(void)json_array_append_new(
 			networks, json_pack("{ss}", "name", row->owner->spec.entries[i].name));
@@ -76,10 +90,10 @@ static json_t *node_config_of(const struct row *row, bool has_pod)
 		"metadata", "name", row->name, "generation", 1, "spec",
 		variant_render(row->variant, &row->holding.part), "status",
 		"observedGeneration", 1, STATUS_IN_USE,
-		has_pod ? ip_format(row->holding.part.v[0].first, address) : NULL, "conditions",
-		"type", "Accepted", "status", "True", "type", "Applied", "status", "True",
-		"type", CONDITION_ADDRESSES, "status", "True", "type", CONDITION_OFFERED,
-		"status", "True", CONDITION_NETWORKS, networks);
+		n_pods > 0 ? ip_span_format(&span, in_use) : NULL, "conditions", "type",
+		"Accepted", "status", "True", "type", "Applied", "status", "True", "type",
+		CONDITION_ADDRESSES, "status", "True", "type", CONDITION_OFFERED, "status",
+		"True", CONDITION_NETWORKS, networks);
 }
 
 static void install(struct cluster *c)
@@ -92,7 +106,7 @@ static void install(struct cluster *c)
 		if (row->step != STEP_CREATE ||
 			row->holding.part.n < 2 * row->owner->spec.n_entries)
 			abort();
-		(void)tell(c, SOURCE_OBJECTS, node_config_of(row, false));
+		(void)tell(c, SOURCE_OBJECTS, node_config_of(row, row->holding.part.v[0], 0));
 		if (++n % WRITES == 0)
 			decide(c);
 	}
@@ -108,25 +122,67 @@ static uint64_t start_pods(struct cluster *c)
 	uint64_t spent = 0;
 
 	for (int i = 0; i < REPORTS; i++, row = row->hh.next) {
-		json_t *report = node_config_of(row, true);
-		const uint64_t begun = now_ns();
+		json_t *report = node_config_of(row, row->holding.part.v[0], 1);
+		const uint64_t begun = cpu_ns();
 
 		if (tell(c, SOURCE_OBJECTS, report) || !division_is_current(&c->w, 0))
 			decide(c);
-		spent += now_ns() - begun;
+		spent += cpu_ns() - begun;
 	}
 	return spent / REPORTS;
 }
 
+struct growth {
+	uint64_t report_ns, all_ns;
+};
+
+/* Pods take all IPv4 addresses that the node has of one network, so that its part grows. */
+static struct growth fill_part(struct cluster *c, const struct row *row, size_t network)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(
+		&row->holding.part, &row->owner->spec.supplies[2 * network].ranges);
+	const uint64_t n_pods = ip_set_count(&own);
+	json_t *report = node_config_of(row, own.v[0], n_pods);
+	const uint64_t begun = cpu_ns();
+	struct growth took;
+
+	(void)tell(c, SOURCE_OBJECTS, report);
+	decide(c);
+	took.report_ns = cpu_ns() - begun;
+	if (!row->has_draft)
+		abort();
+	write_ledger(c);
+	(void)tell(c, SOURCE_OBJECTS, node_config_of(row, own.v[0], n_pods));
+	decide(c);
+	took.all_ns = cpu_ns() - begun;
+	return took;
+}
+
+/* Returns the means. */
+static struct growth fill_parts(struct cluster *c)
+{
+	const struct row *row = c->w.rows;
+	struct growth sum = {0};
+
+	for (size_t i = 0; i < GROWTHS; i++, row = row->hh.next) {
+		const struct growth took =
+			fill_part(c, row, i * 7 % row->owner->spec.n_entries);
+
+		sum.report_ns += took.report_ns;
+		sum.all_ns += took.all_ns;
+	}
+	return (struct growth){sum.report_ns / GROWTHS, sum.all_ns / GROWTHS};
+}
+
 static uint64_t divide_again(struct cluster *c)
 {
-	const uint64_t begun = now_ns();
+	const uint64_t begun = cpu_ns();
 
 	for (int i = 0; i < TIMES; i++) {
 		c->w.divided.is_current = false;
 		decide(c);
 	}
-	return (now_ns() - begun) / TIMES;
+	return (cpu_ns() - begun) / TIMES;
 }
 
 /* Gaps of 0 to some 200 addresses, in the first network. */
@@ -166,21 +222,24 @@ static void measure(size_t n_nodes, size_t n_networks, bool is_scattered)
 	struct cluster c = {0};
 	uint64_t begun, first, report, division;
 	size_t bytes, largest;
+	struct growth growth;
 
 	add_objects(&c, n_nodes, n_networks, is_scattered);
-	begun = now_ns();
+	begun = cpu_ns();
 	install(&c);
-	first = now_ns() - begun;
+	first = cpu_ns() - begun;
 	report = start_pods(&c);
 	division = divide_again(&c);
+	growth = fill_parts(&c);
 	bytes = largest = c.head_bytes;
 	for (size_t i = 0; i < LEDGER_PAGES; i++) {
 		bytes += c.page_bytes[i];
 		largest = MAX(largest, c.page_bytes[i]);
 	}
-	printf("%zu %zu %d %llu %llu %llu %zu %zu %zu\n", n_nodes, n_networks, is_scattered,
-		(unsigned long long)first, (unsigned long long)report,
-		(unsigned long long)division, bytes, largest, mallinfo2().uordblks >> 10);
+	printf("%zu %zu %d %llu %llu %llu %llu %llu %zu %zu %zu\n", n_nodes, n_networks,
+		is_scattered, (unsigned long long)first, (unsigned long long)report,
+		(unsigned long long)division, (unsigned long long)growth.report_ns,
+		(unsigned long long)growth.all_ns, bytes, largest, mallinfo2().uordblks >> 10);
 	world_fini(&c.w);
 }
 

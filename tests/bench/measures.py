@@ -10,6 +10,7 @@ from check_measures import check
 from children_measures import children
 from claims_measures import claims
 from cluster_measures import cluster
+from division_measures import division
 from lan_measures import lan
 from lost_measures import lost
 from node import DAEMONS, MANAGER, MAX_DEVICES, Node, Sample, kernel_namespaces, reset_peak
@@ -346,18 +347,6 @@ def plan(report, _chosen):
     rows = [[int(word) for word in line.split()] for line in printed.splitlines()]
     report.table("plan", "which configuration each node has, decided by operatord", ["nodes", "configs", "ms", "ns/node"],
                  [[str(nodes), configs, took / 1e6, took // nodes] for nodes, configs, took in rows])
-
-
-def division(report, chosen):
-    """How operatord's own work grows with the nodes."""
-    argv = [procs_module.BUILD / "tests/bench/division", *["small"] * chosen.smoke]
-    printed = subprocess.run(argv, check=True, capture_output=True, text=True).stdout
-    rows = [[int(word) for word in line.split()] for line in printed.splitlines()]
-    report.table("division", "operatord's own code with dual-stack networks, without an API server",
-                 ["nodes", "networks", "install ms", "us/node", "report us", "division ms", "ledger KiB", "largest KiB", "heap KiB"],
-                 [[f"{nodes} in the ranges" if scattered else str(nodes), networks, first / 1e6, first // nodes // 1000, one / 1e3,
-                   later / 1e6, size >> 10, largest >> 10, heap]
-                  for nodes, networks, scattered, first, one, later, size, largest, heap in rows])
 
 
 ALL = {"start": cold_start, "latency": latency, "memory": memory, "idle": idle, "sriov": sriov, "creation": creation, "rails": eight_rails, "cluster": cluster,

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The division of ranges, in a cluster that is simulated here: an API server that stores what the operator
- * decides, and nodes that give addresses to pods from the NodeConfig that they have seen last.
+ * decides, and nodes that give addresses to pods from the NodeConfig that they have seen last. A second operator
+ * gets the same events and always divides everything. Both must have the same results.
  */
 #include <check.h>
 #include <limits.h>
@@ -10,6 +11,7 @@
 
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/address_range.h"
+#include "common/record/json_member.h"
 #include "operatord/division/division.h"
 #include "operatord/writes/ledger_plan.h"
 #include "operatord/status/rollout.h"
@@ -21,9 +23,13 @@
 static struct node {
 	char name[16];
 	bool exists, is_selected;
+	const char *ready; /* the status of that condition; NULL: it has none */
+	bool is_tainted;
+	unsigned pool;  /* from which its next pods get addresses; see pool_name() */
 	json_t *spec;   /* of its NodeConfig; NULL: there is none */
 	json_t *status; /* NULL: none */
 	int generation;
+	struct ip_set stored;       /* the ranges of spec */
 	struct ip_set ranges, pods; /* on the machine */
 	struct ip_set addresses;    /* in the status of its Node */
 	bool is_older;              /* its release does not report pods that wait */
@@ -32,10 +38,10 @@ static struct node {
 } nodes[N_NODES];
 
 static struct {
-	struct world w;
+	struct world w, whole;
 	json_t *spec; /* of the ClusterConfig */
 	char *ledger;
-	unsigned version, n_divisions;
+	unsigned version, n_divisions, n_partial;
 	int64_t now_s;
 	bool drops_subnets; /* the definition of the NodeConfig is older */
 } t;
@@ -49,6 +55,7 @@ static void tell(enum source source, bool exists, const char *name, json_t *obje
 	(void)json_object_set_new(metadata, "name", json_string(name));
 	(void)json_object_set_new(metadata, "resourceVersion", json_sprintf("%u", ++t.version));
 	world_event(&t.w, source, exists ? KUBE_MODIFIED : KUBE_DELETED, object);
+	world_event(&t.whole, source, exists ? KUBE_MODIFIED : KUBE_DELETED, object);
 	json_decref(object);
 }
 
@@ -64,14 +71,17 @@ static json_t *status_of_node(const struct node *n)
 				list, json_pack("{ss ss}", "type",
 					      i % 2 ? "ExternalIP" : "InternalIP", "address",
 					      ip_format(ip, text)));
-	return json_pack("{so}", "addresses", list);
+	return json_pack("{so so*}", "addresses", list, "conditions",
+		n->ready ? json_pack("[{ss ss}]", "type", "Ready", "status", n->ready) : NULL);
 }
 
 static void tell_node(const struct node *n)
 {
 	tell(SOURCE_NODES, n->exists, n->name,
-		json_pack("{s{s{ss}} so}", "metadata", "labels", "selected",
-			n->is_selected ? "yes" : "no", "status", status_of_node(n)));
+		json_pack("{s{s{ss}} s{s[{ss}]} so}", "metadata", "labels", "selected",
+			n->is_selected ? "yes" : "no", "spec", "taints", "key",
+			n->is_tainted ? "node.kubernetes.io/out-of-service" : "other", "status",
+			status_of_node(n)));
 }
 
 static void tell_object(const struct node *n)
@@ -101,10 +111,12 @@ static void tell_config(void)
 static void restart(void)
 {
 	world_fini(&t.w);
-	t.w = (struct world){0};
+	world_fini(&t.whole);
+	t.w = t.whole = (struct world){0};
 	tell_config();
 	tell_ledger();
 	world_synced(&t.w, SOURCE_LEDGER, "0");
+	world_synced(&t.whole, SOURCE_LEDGER, "0");
 	for (size_t i = 0; i < N_NODES; i++) {
 		tell_node(&nodes[i]);
 		tell_object(&nodes[i]);
@@ -125,6 +137,8 @@ static void store(struct node *n, json_t *spec)
 {
 	json_decref(n->spec);
 	n->spec = spec;
+	ip_set_fini(&n->stored);
+	n->stored = address_ranges_of_spec(spec);
 	n->generation = spec ? n->generation + 1 : 0;
 	if (!spec)
 		json_decref(take_ptr(n->status));
@@ -155,36 +169,60 @@ static bool write_object(struct node *n)
 	return true;
 }
 
-/* All that a division has decided, as text. */
-static char *results(void)
+static void assert_same_draft(const struct row *own, const struct row *whole)
 {
-	struct buf text = BUF_INIT;
+	cleanup_buf struct buf text = BUF_INIT;
 
-	buf_puts(&text, "results:");
-	for (const struct row *row = t.w.rows; row; row = row->hh.next) {
-		ledger_put(&text, row->name, &row->draft);
-		buf_puts(&text, row->wanted_shortages ? row->wanted_shortages : "");
-	}
-	for (const struct config *c = t.w.configs; c; c = c->hh.next)
-		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
-			buf_printf(&text, " %zu short, %zu free, %zu retired: %s", s->n_short,
-				(size_t)s->n_free, (size_t)s->n_retired,
-				s->shortage ? s->shortage : "");
-	return buf_take(&text);
+	if (holding_equal(&own->draft, &whole->draft) && own->has_draft == whole->has_draft &&
+		str_equal(own->wanted_shortages, whole->wanted_shortages))
+		return;
+	ledger_put(&text, own->name, &own->draft);
+	ledger_put(&text, "whole division", &whole->draft);
+	ck_abort_msg("not the result of a whole division: %.1900s", text.data);
 }
 
-/* A division that is left out would have changed nothing. */
+static void assert_same_counts(const struct supply *own, const struct supply *whole)
+{
+	if (own->n_short != whole->n_short || own->n_free != whole->n_free ||
+		own->n_retired != whole->n_retired ||
+		!str_equal(own->shortage, whole->shortage))
+		ck_abort_msg("pool %s does not have the counts of a whole division", own->pool);
+}
+
+static void assert_same_results(void)
+{
+	FOR_EACH_NODE (row, &t.w)
+		assert_same_draft(row, world_row(&t.whole, row->name));
+	for (const struct config *c = t.w.configs, *whole = t.whole.configs; c;
+		c = c->hh.next, whole = whole->hh.next)
+		for (size_t i = 0; i < c->spec.n_supplies; i++)
+			assert_same_counts(&c->spec.supplies[i], &whole->spec.supplies[i]);
+}
+
+static bool has_left_out_a_supply(void)
+{
+	for (const struct config *c = t.w.configs; c; c = c->hh.next)
+		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
+			if (!s->is_due)
+				return true;
+	return false;
+}
+
+/* What a division leaves out would have changed nothing. Only a draft that waits for the ledger may be of older reports. */
 static void divide(void)
 {
-	const bool is_left_out = division_is_current(&t.w, t.now_s) && !t.w.ledger.is_due;
-	cleanup_free char *before = is_left_out ? results() : NULL, *after = NULL;
+	const bool is_left_out = division_is_current(&t.w, t.now_s);
+	const int64_t next_s = division_decide(&t.w, HOLD_S, t.now_s);
 
-	t.n_divisions += !is_left_out;
-	t.w.divided.is_current &= !is_left_out;
-	(void)division_decide(&t.w, HOLD_S, t.now_s);
-	after = is_left_out ? results() : NULL;
-	if (!str_equal(before, after))
-		ck_abort_msg("a division was left out: %.1900s\n\n%.1900s", before, after);
+	t.n_divisions += !is_left_out || t.w.ledger.is_due;
+	t.n_partial += !is_left_out && has_left_out_a_supply();
+	world_plan(&t.whole);
+	if (is_left_out && t.w.ledger.is_due)
+		return;
+	t.whole.divided.is_current = false;
+	if (next_s > division_decide(&t.whole, HOLD_S, t.now_s))
+		ck_abort_msg("a whole division would be repeated earlier");
+	assert_same_results();
 }
 
 /* One decision, of whose writes each is made with this chance. Returns whether any was made. */
@@ -208,14 +246,27 @@ static bool decide(long percent)
 
 /* --- the nodes ---------------------------------------------------------------------------- */
 
+/* Pool 0 is that of configure(). The others are those of configure_pools(). */
+static const char *pool_name(unsigned pool)
+{
+	return (const char *const[]){"net", "dual", "low", "high", "even", "spaced"}[pool];
+}
+
+static const char *pool_subnet(unsigned pool)
+{
+	return (const char *const[]){"10.0.0.0/16", "10.1.0.0/16", "10.2.0.0/16", "10.2.0.0/16",
+		"10.3.0.0/16", "10.4.0.0/16"}[pool];
+}
+
 static json_t *addresses_condition(const struct node *n)
 {
 	const unsigned count = n->pod_waits + n->n_waiting;
 
 	return json_pack("{ss ss so* so*}", "type", CONDITION_ADDRESSES, "status",
 		count ? "False" : "True", CONDITION_SUBNETS,
-		count && !t.drops_subnets ? json_pack("[s]", "10.0.0.0/16") : NULL,
-		CONDITION_WAITING, n->n_waiting ? json_pack("{si}", "net", count) : NULL);
+		count && !t.drops_subnets ? json_pack("[s]", pool_subnet(n->pool)) : NULL,
+		CONDITION_WAITING,
+		n->n_waiting ? json_pack("{si}", pool_name(n->pool), count) : NULL);
 }
 
 /* The node sees its NodeConfig, and reports. */
@@ -225,7 +276,7 @@ static void sync_node(struct node *n)
 	char text[IP_SPAN_TEXT_SIZE];
 
 	ip_set_fini(&n->ranges);
-	n->ranges = address_ranges_of_spec(n->spec);
+	ip_set_add(&n->ranges, &n->stored);
 	for (size_t i = 0; i < n->pods.n; i++)
 		(void)json_array_append_new(
 			in_use, json_string(ip_span_format(&n->pods.v[i], text)));
@@ -313,8 +364,9 @@ static void assert_disjoint(void)
 	uint64_t n = 0;
 
 	for (size_t i = 0; i < N_NODES; i++) {
-		cleanup_ip_set struct ip_set own = address_ranges_of_spec(nodes[i].spec);
+		cleanup_ip_set struct ip_set own = {0};
 
+		ip_set_add(&own, &nodes[i].stored);
 		ip_set_add(&own, &nodes[i].ranges);
 		ip_set_add(&own, &nodes[i].pods);
 		n += ip_set_count(&own);
@@ -358,11 +410,13 @@ static void tear_down(void)
 	for (size_t i = 0; i < N_NODES; i++) {
 		json_decref(nodes[i].spec);
 		json_decref(nodes[i].status);
+		ip_set_fini(&nodes[i].stored);
 		ip_set_fini(&nodes[i].ranges);
 		ip_set_fini(&nodes[i].pods);
 		ip_set_fini(&nodes[i].addresses);
 	}
 	world_fini(&t.w);
+	world_fini(&t.whole);
 	json_decref(t.spec);
 	free(t.ledger);
 	memset(nodes, 0, sizeof(nodes));
@@ -707,7 +761,7 @@ END_TEST
 
 START_TEST(node_without_a_cilium_node_keeps_its_address)
 {
-	t.w.has_cilium = true;
+	t.w.has_cilium = t.whole.has_cilium = true;
 	add_nodes(1);
 	set_addresses(&nodes[1], 2, 1, 1);
 	for (int exists = 1; exists >= 0; exists--) {
@@ -787,6 +841,17 @@ START_TEST(node_with_many_addresses_withholds_few)
 }
 END_TEST
 
+/* The machines of deleted nodes are switched off meanwhile. */
+static void pass_time(long seconds)
+{
+	for (size_t i = 0; i < N_NODES; i++)
+		if (!nodes[i].exists) {
+			ip_set_fini(&nodes[i].pods);
+			ip_set_fini(&nodes[i].ranges);
+		}
+	t.now_s += seconds;
+}
+
 static void random_event(struct node *n)
 {
 	static const char *const ends[] = {"10.0.0.20", "10.0.0.60", "10.0.0.200"};
@@ -817,13 +882,8 @@ static void random_event(struct node *n)
 		store(n, NULL);
 	} else if (event < 98) {
 		restart();
-	} else { /* the machines of deleted nodes have been switched off by then */
-		for (size_t i = 0; i < N_NODES; i++)
-			if (!nodes[i].exists) {
-				ip_set_fini(&nodes[i].pods);
-				ip_set_fini(&nodes[i].ranges);
-			}
-		t.now_s += random() % (2 * HOLD_S);
+	} else {
+		pass_time(random() % (2 * HOLD_S));
 		(void)decide(100);
 	}
 }
@@ -902,10 +962,169 @@ START_TEST(random_events)
 }
 END_TEST
 
+/* --- several pools ------------------------------------------------------------------------ */
+
+#define N_POOLS 6
+
+static json_t *range_of(const char *subnet, const char *prefix, int first, int count)
+{
+	return json_pack("{ss so so}", "subnet", subnet, "rangeStart",
+		json_sprintf("%s%d", prefix, first), "rangeEnd",
+		json_sprintf("%s%d", prefix, first + count - 1));
+}
+
+/* A pool with two families, two pools that overlap, one with addressesPerNode, and one in its own address space.
+ * Each range is small with this chance. */
+static void configure_pools(long percent)
+{
+	static const char *const prefixes[N_POOLS] = {
+		"10.0.0.", "10.1.0.", "10.2.0.", "10.2.0.", "10.3.0.", "10.4.0."};
+	json_t *pools = json_array();
+
+	for (unsigned i = 0; i < N_POOLS; i++)
+		(void)json_array_append_new(
+			pools, json_pack("{ss s[o o*] so* ss*}", "name", pool_name(i), "ranges",
+				       range_of(pool_subnet(i), prefixes[i], i == 3 ? 20 : 10,
+					       random() % 100 < percent ? 24 : 200),
+				       i == 1 ? range_of("fd00::/64", "fd00::", 10,
+							random() % 100 < percent ? 10 : 60)
+					      : NULL,
+				       "addressesPerNode", i == 4 ? json_integer(3) : NULL,
+				       "addressSpace", i == 5 ? "other" : NULL));
+	json_decref(t.spec);
+	t.spec = json_pack("{so}", "addressPools", pools);
+	tell_config();
+}
+
+/* Takes an address of each family, or waits. */
+static void start_pod_in_pool(struct node *n)
+{
+	json_auto_t *spec = json_pack("{s[O*]}", "addressPools",
+		json_find_by(
+			json_object_get(n->spec, "addressPools"), "name", pool_name(n->pool)));
+	cleanup_ip_set struct ip_set ranges = address_ranges_of_spec(spec),
+				     unused = unused_of(n);
+	cleanup_ip_set struct ip_set usable = ip_set_common(&ranges, &unused), own = {0};
+
+	for (int is_v6 = 0; is_v6 <= (n->pool == 1); is_v6++) {
+		cleanup_ip_set struct ip_set family = ip_set_of_family(&usable, is_v6);
+		cleanup_ip_set struct ip_set address = ip_set_take(&family, 1, 1);
+
+		n->pod_waits = address.n == 0;
+		if (n->pod_waits)
+			return;
+		ip_set_add(&own, &address);
+	}
+	ip_set_add(&n->pods, &own);
+}
+
+/* Events after which everything is divided. */
+static void random_rare_event(struct node *n, long percent)
+{
+	switch (random() % 8) {
+	case 0: configure_pools(percent); break;
+	case 1:
+		set_addresses(n, 10 + (unsigned)random() % 30, 1, (unsigned)random() % 3);
+		break;
+	case 2: set_node(n, random() % 2, false); break;
+	case 3: store(n, NULL); break;
+	case 4: restart(); break;
+	case 5:
+		n->ready = random() % 2 ? "False" : "Unknown";
+		n->is_tainted = random() % 3 == 0;
+		if (n->is_tainted) {
+			ip_set_fini(&n->pods);
+			ip_set_fini(&n->ranges);
+		}
+		tell_node(n);
+		break;
+	default: pass_time(random() % 40); break;
+	}
+}
+
+static void random_event_in_pools(struct node *n, long percent)
+{
+	const long event = random() % 100;
+
+	if (event < 2) {
+		random_rare_event(n, percent);
+	} else if (!n->exists || !n->is_selected || n->ready) {
+		if (event >= 90) {
+			n->ready = NULL;
+			set_node(n, true, true);
+		}
+	} else if (event < 35) {
+		n->pool = (unsigned)random() % N_POOLS;
+		for (long i = random() % 3; i >= 0; i--)
+			start_pod_in_pool(n);
+	} else if (event < 55) {
+		for (long i = random() % 8; i >= 0; i--)
+			end_pod(n);
+	} else if (event < 65) {
+		n->pod_waits = false;
+		n->n_waiting = random() % 4 || t.drops_subnets ? 0 : (unsigned)random() % 9;
+	}
+	if (n->exists && !(n->ready && n->is_tainted) && random() % 3 > 0)
+		sync_node(n);
+}
+
+/* divide() compares each result with that of a whole division. */
+START_TEST(random_events_in_several_pools)
+{
+	const long percent = _i % 4 * 20;
+
+	srandom((unsigned)_i);
+	t.drops_subnets = _i % 5 == 3;
+	nodes[0].is_older = _i % 2;
+	configure_pools(percent);
+	add_nodes(N_NODES);
+	for (int step = 0; step < 600; step++) {
+		for (long i = random() % 3; i >= 0; i--)
+			random_event_in_pools(&nodes[random() % N_NODES], percent);
+		(void)decide(50);
+		assert_disjoint();
+	}
+	ck_assert_uint_gt(t.n_partial, 0);
+}
+END_TEST
+
+START_TEST(report_divides_only_its_own_pool)
+{
+	configure_pools(0);
+	add_nodes(3);
+	nodes[0].pool = 1;
+	while (!nodes[0].pod_waits)
+		start_pod_in_pool(&nodes[0]);
+	sync_node(&nodes[0]);
+	(void)decide(0);
+	ck_assert(t.w.ledger.is_due);
+	ARRAY_FOR_EACH (const struct supply, s, t.w.configs->spec.supplies,
+		t.w.configs->spec.n_supplies)
+		ck_assert_int_eq(s->is_due, str_equal(s->pool, "dual"));
+}
+END_TEST
+
+START_TEST(range_that_the_ledger_lacks_is_adopted)
+{
+	json_t *spec;
+
+	configure_pools(0);
+	add_nodes(3);
+	spec = json_deep_copy(nodes[0].spec);
+	(void)json_array_append_new(
+		json_object_get(
+			json_array_get(json_object_get(spec, "addressPools"), 0), "ranges"),
+		range_of(pool_subnet(0), "10.0.0.", 200, 5));
+	store(&nodes[0], spec);
+	(void)decide(0);
+	ck_assert_uint_eq(supply()->n_retired, 5);
+}
+END_TEST
+
 int main(void)
 {
 	Suite *suite = suite_create("division");
-	TCase *tests = tcase_create("division");
+	TCase *tests = tcase_create("division"), *pools = tcase_create("pools");
 	const char *seeds = getenv("NETCLAIM_SEEDS");
 
 	tcase_add_checked_fixture(tests, set_up, tear_down);
@@ -935,6 +1154,12 @@ int main(void)
 	tcase_add_test(tests, node_with_many_addresses_withholds_few);
 	tcase_add_loop_test(
 		tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : SEEDS);
+	tcase_add_checked_fixture(pools, set_up, tear_down);
+	tcase_add_loop_test(pools, random_events_in_several_pools, 0,
+		seeds ? (int)strtol(seeds, NULL, 10) : SEEDS);
+	tcase_add_test(pools, report_divides_only_its_own_pool);
+	tcase_add_test(pools, range_that_the_ledger_lacks_is_adopted);
 	suite_add_tcase(suite, tests);
+	suite_add_tcase(suite, pools);
 	return unit_run(suite);
 }
