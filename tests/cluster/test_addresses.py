@@ -126,6 +126,7 @@ def test_range_that_is_too_small(operator, nodes):
     operator.make_config("all", spec=node_spec("172.31.0.1", "172.31.0.2", addressesPerNode=2))
     operator.start()
     message = wait_exhausted(operator, "True")["message"]
+    wait_for(lambda: any(parts(operator).values()), 10, "the NodeConfig that has the part")
     lacking, having = sorted(nodes, key=lambda node: len(parts(operator).get(node.node, ())))
     assert f"address pool storage has no IPv4 address left for node {lacking.node}" in message
     metric = (
