@@ -915,7 +915,9 @@ class Machine:
 
     def published(self, what):
         """Of all ResourceSlices."""
-        slices = json.loads((self.node.claims_dir / "resourceslices.json").read_text())["items"]
+        path = self.node.claims_dir / "resourceslices.json"
+        wait_for(path.exists, 10, "the first ResourceSlices")
+        slices = json.loads(path.read_text())["items"]
         return [entry for s in slices for entry in s["spec"].get(what, ())]
 
     def see_offers(self):
