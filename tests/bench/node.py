@@ -304,6 +304,15 @@ class Sample:
     """The kernel's figures of one daemon; pss, private, anonymous and switches with its children's. Sizes are KiB."""
 
     def __init__(self, pid):
+        while True:
+            try:
+                self._read(pid)
+                return
+            except (FileNotFoundError, ProcessLookupError):  # a child has ended meanwhile
+                if not pathlib.Path(f"/proc/{pid}/exe").exists():
+                    raise
+
+    def _read(self, pid):
         proc = pathlib.Path(f"/proc/{pid}")
         rollups = [self._fields(each / "smaps_rollup") for each in family(pid)]
         status = self._fields(proc / "status")

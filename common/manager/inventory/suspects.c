@@ -46,6 +46,8 @@ static void take_from(struct suspects *s, struct strlist *from, uint64_t now, ui
 		const bool waits = h && h->n_recent >= FREE_CHANGES && pauses == 0;
 
 		strlist_add_once(waits ? from : to, names.v[i]);
+		if (waits)
+			s->next_ms = MIN(s->next_ms, h->named_ms + pause_ms);
 		if (waits || from != &s->due)
 			continue;
 		if (h)
@@ -62,7 +64,11 @@ bool suspects_take(struct suspects *s, uint64_t now, struct strlist *to)
 	const uint64_t pause_ms =
 		MIN(MAX(s->due.n, s->again.n) * PAUSE_MS_PER_DEVICE, MOST_PAUSE_MS);
 
+	if (s->due.n + s->again.n == s->n_waiting && now < s->next_ms)
+		return s->n_waiting > 0;
+	s->next_ms = UINT64_MAX;
 	take_from(s, &s->again, now, pause_ms, to);
 	take_from(s, &s->due, now, pause_ms, to);
-	return s->due.n + s->again.n > 0;
+	s->n_waiting = s->due.n + s->again.n;
+	return s->n_waiting > 0;
 }

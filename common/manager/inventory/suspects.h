@@ -26,6 +26,10 @@ struct suspects {
 		struct suspect_history *v;
 		size_t n;
 	} history;
+	/* The names that the last suspects_take() has left, and when the first of them is due. The lists only grow between
+	 * two calls, so the same count means the same names. */
+	size_t n_waiting;
+	uint64_t next_ms;
 };
 
 void suspects_fini(struct suspects *s);
