@@ -77,6 +77,7 @@ def costs(node, claims, netns, chosen):
     rows.append(cost(node, "the parent is deleted and created", lambda: repeat(recreate)))
     rows.append(cost(node, "that goes on", lambda: repeat(recreate, 3)))
     wait_for(lambda: all(r["State"] == "attached" for r in node.rows()), 30, "the repairs")
+    time.sleep(DAMPER_SECONDS)  # each repaired pod is inspected
     rows.append(cost(node, "the parent goes down and up", lambda: repeat(flap_link)))
     return rows
 

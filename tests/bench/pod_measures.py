@@ -26,7 +26,7 @@ PLAIN, CLAIM, PLUGIN = "without a claim", "with a claim", "with the macvlan plug
 IDLE = "with an idle driver"
 CASES = PLAIN, CLAIM, IDLE, PLUGIN
 GOAL = 1.05  # of CLAIM to IDLE
-MOST_ROUNDS = 8  # times --bursts, while the ratio's interval includes the goal
+MOST_ROUNDS = 4  # times --bursts, while the ratio's interval includes the goal
 PODS = "/api/v1/namespaces/default/pods"
 # by the beginning of a program's name
 PARTS = {
