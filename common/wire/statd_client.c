@@ -116,6 +116,8 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 		return;
 	}
 	c->state = STATD_KNOWN;
+	if (c->role->is_front) /* first, because on_hello() may tell the next state */
+		show_told(c);
 	r = c->role->on_hello(c, result, &own);
 	if (r < 0) {
 		statd_client_failed(c, "cannot serve", &own);
@@ -127,7 +129,6 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 		c->serves_plan = ((const struct manager_hello_result *)result)->plans.v;
 		return;
 	}
-	show_told(c);
 	if (settings->ready.v)
 		become_ready(c);
 }

@@ -281,21 +281,10 @@ static int check_for_setup(const struct target *t, struct err *err)
 	return t->state->node_guid && !target_has_link(t) ? 0 : target_check(t, err);
 }
 
-/* Whether a setup has nothing to add to what observe has just answered, and only marks the link. */
-static bool only_marks(const struct manager_device *d)
-{
-	const struct vf_state *state = d->state;
-	const struct device_config *config = d->alloc->config;
-
-	return state->link && !state->rdma && !state->mac_untried.v && !vf_state_rebinds(state) && !stays_down(d) &&
-	       !d->alloc->device->observe.v && !(config && config->ethtool);
-}
-
 /* Once the driver changes, only device.free can undo the setup; a first call that has started that is unfinished. */
 int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	const bool is_plain = only_marks(d);
-	cleanup_target struct target t = {.detail = is_plain ? PCI_NAMES : PCI_ALL};
+	cleanup_target struct target t = {0};
 	bool is_first;
 	int rc = driver_check_settled(ctx, d, err);
 
@@ -316,8 +305,6 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 	}
 	if (rc == 0)
 		warn_of_mtu(&t);
-	if (is_plain)
-		return unchanged(d, rc, ret);
 	make_prepared(&t, ret);
 	return rc;
 }

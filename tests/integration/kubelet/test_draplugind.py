@@ -232,7 +232,7 @@ def test_keeps_trying_after_the_last_attempt(node):
 
     wait_for(register, what="a registration")
     node.statd.wait_state("registered")
-    assert [s["state"] for s in node.statd.states] == ["registering", "registering", "failed", "registered"]
+    assert [s["state"] for s in node.statd.states] == ["waiting", "registering", "registering", "failed", "registered"]
     assert process.log.count(detail) == 1
 
 
@@ -673,7 +673,7 @@ def test_a_call_waits_for_a_statd_that_restarts(node):
     node.statd.start()
     assert future.result()["claims"][UID]["devices"]
     node.statd.wait_state("registered")
-    assert [s["state"] for s in node.statd.states] == ["registering", "registered", "registered"]
+    assert [s["state"] for s in node.statd.states] == ["waiting", "registering", "registered", "registered"]
     assert identity(kubelet.registry_socket) == before
 
 
