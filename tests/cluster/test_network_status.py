@@ -159,7 +159,6 @@ def test_only_pods_of_netclaim_are_written(part):
     assert found['netclaim_network_status_writes_total{result="error"}'] == 0
 
 
-@pytest.mark.usefixtures("app")
 @pytest.mark.parametrize("more", [[], ["--without-multus"]])
 def test_pod_that_multus_has_left_requires_nrihookd(part, cluster, more):
     own = f'["{DRIVER}"]'
@@ -183,6 +182,7 @@ def test_pod_that_multus_has_left_requires_nrihookd(part, cluster, more):
         assert annotations.get(REQUIRED) == (after if more else before.get(REQUIRED)), name
 
 
+@pytest.mark.usefixtures("app")
 def test_another_writer_is_undone_more_and_more_slowly(part):
     part.start()
     part.wait_addresses("app", eth0=[], net1=[FIRST])
