@@ -396,10 +396,13 @@ static void serve_run_end(void *ctx, struct rpc_call *call, const void *request,
 static void serve_address_lost(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
+	const struct address_lost *news = request;
 	struct statd *s = ctx;
 
-	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_IPAM_DHCP && !s->stopping)
-		settle_lease(s, request);
+	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) != PEER_IPAM_DHCP || s->stopping)
+		return;
+	settle_lease(s, news);
+	renewals_await_end(s, news->seconds);
 }
 
 static const struct rpc_service front_services[] = {

@@ -114,7 +114,8 @@ static const struct controller_ops annotation_ops = {
 int annotation_run(struct daemon *daemon, uv_loop_t *loop, const struct controller_setup *setup,
 	bool is_without_multus)
 {
-	struct annotation a = {.world = {setup->driver, is_without_multus}};
+	struct annotation a = {
+		.world = {.driver = setup->driver, .is_without_multus = is_without_multus}};
 	int status;
 
 	daemon_init(daemon, loop, controller_stop, &a.controller);

@@ -75,13 +75,12 @@ static void on_end_alarm(struct retry *alarm)
 		if (left.v == 0)
 			renew_leases(s, row->claim_uid);
 		else
-			renewals_await_end(s, row);
+			renewals_await_end(s, left);
 	}
 }
 
-void renewals_await_end(struct statd *s, const struct alloc_row *row)
+void renewals_await_end(struct statd *s, struct rec_int left)
 {
-	const struct rec_int left = lease_seconds_left(row);
 	const uint64_t delay_ms = (uint64_t)left.v * 1000 + END_WAIT_MS;
 	struct retry *alarm = &s->goals.lease_end_alarm;
 
@@ -100,7 +99,7 @@ void renewal_end(struct goal *g, struct allocation *a, const struct err *err)
 	if (err && left.v > 0 && left.set)
 		set_lease_alarm(g->s, (uint64_t)left.v * 1000);
 	else if (!err)
-		renewals_await_end(g->s, allocation_row(g, a));
+		renewals_await_end(g->s, left);
 }
 
 void renewals_note(const struct statd *s, struct strlist *to)

@@ -7,8 +7,8 @@
 
 /* For the leases of a claim, or with NULL all leases. Waits some seconds for a DHCP daemon that is not connected. */
 void renewals_soon(struct statd *s, const char *claim_uid);
-/* Has statd look at the lease when it ends, in case that ipam-dhcp stays silent. */
-void renewals_await_end(struct statd *s, const struct alloc_row *row);
+/* Has statd look at a lease after so many seconds, in case that ipam-dhcp stays silent. */
+void renewals_await_end(struct statd *s, struct rec_int left);
 /* The result of STEP_RENEW. err NULL: ipam-dhcp renews the lease. */
 void renewal_end(struct goal *g, struct allocation *a, const struct err *err);
 /* Adds a note if pods have leases, and the configuration no longer has DHCP. */

@@ -19,7 +19,6 @@
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/leases.h"
-#include "statd/upkeep/renewals.h"
 
 #define DHCP_PAUSES 3
 
@@ -91,10 +90,8 @@ static void take_news(struct goal *g, const char *key)
 	struct allocation *a = goal_add(g, key, AIM_NONE);
 	struct alloc_row row;
 
-	if (goal_claim(g)->leases.n > 0) {
+	if (goal_claim(g)->leases.n > 0)
 		lease_take_news(g, a);
-		renewals_await_end(g->s, allocation_row(g, a));
-	}
 	allocation_take(g, a, &row);
 	if (absence)
 		row.pod_absent = (struct rec_bool){*absence != '\0', *absence != '\0'};
