@@ -178,7 +178,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     assert status == 4, printed
     for name, (_, cause) in mistakes.items():
         assert cause in failed[name], failed
-    assert "walled" not in failed, failed  # its pods answer ARP, but no ping
+    assert not failed["walled"], failed  # its pods answer ARP, but no ping
     assert "fixed address" in reasons_by_network(printed, "not-checked")["dns"]
     for row in json.loads(printed)["tests"]:
         if row["network"] in ("lan", *healthy):
