@@ -26,17 +26,18 @@ const char *peer_role_name(enum peer_role role)
 
 const char *peer_advice(enum peer_role role)
 {
-	static char text[160];
-	const char *name = peer_role_name(role), *chart = "see the container ", *value = name;
+	static char text[192];
+	const char *name = peer_role_name(role), *section = "", *value = NULL;
 
 	if (role < PEER_NETNSD) {
-		chart = "set the chart value managers.";
+		section = "managers.";
 		value = name + strlen("dmgr-");
 	} else if (role == PEER_IPAM_CNI || role == PEER_IPAM_DHCP || role == PEER_NETNSD_DHCP) {
-		chart = "set the chart value ";
 		value = role == PEER_IPAM_CNI ? "ipamCni.enabled" : "ipamDhcp.enabled";
 	}
-	(void)snprintf(text, sizeof(text), "start netclaim-%s.service, or in a cluster %s%s", name, chart, value);
+	/* statd cannot know whether the container is missing, has failed or is only starting. */
+	(void)snprintf(text, sizeof(text), "start netclaim-%s.service, or in a cluster see the container %s%s%s%s", name, name,
+		value ? "; if there is none, set the chart value " : "", section, value ? value : "");
 	return text;
 }
 

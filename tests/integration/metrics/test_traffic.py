@@ -139,7 +139,8 @@ def test_counters_after_restarts(node):
         node.wait_peer("dmgr-macvlan", "missing")
         assert rows(node)[0]["problem"] == (
             "dmgr-macvlan: it is not connected; start netclaim-dmgr-macvlan.service, "
-            "or in a cluster set the chart value managers.macvlan"
+            "or in a cluster see the container dmgr-macvlan; "
+            "if there is none, set the chart value managers.macvlan"
         )
         node.start_manager()
         assert rows(node)[0]["counters"]

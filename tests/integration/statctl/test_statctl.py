@@ -185,8 +185,8 @@ netclaim {version()} on node worker-node-1
 
 
 def advice(daemon):
-    chart = f"set the chart value managers.{daemon[5:]}" if daemon.startswith("dmgr-") else f"see the container {daemon}"
-    return f"start netclaim-{daemon}.service, or in a cluster {chart}"
+    chart = f"; if there is none, set the chart value managers.{daemon[5:]}" if daemon.startswith("dmgr-") else ""
+    return f"start netclaim-{daemon}.service, or in a cluster see the container {daemon}{chart}"
 
 
 def missing_shown(text):
