@@ -329,7 +329,10 @@ refusal.
 *--without-multus*
 	With *--network-status*: make the pods that Multus has left require nrihookd.
 
-	operatord adds the driver to the annotation _required-plugins.noderesource.dev_ of each pod that has
+	With *--multus-pods*, operatord lists these pods in _status.podsLeftByMultus_ of each ClusterConfig, where
+	*kubectl netclaim status* finds them.
+
+	With *--network-status*, operatord adds the driver to the annotation _required-plugins.noderesource.dev_ of each pod that has
 	Multus's annotation but no networks from netclaim. A runtime whose default validator is on then starts
 	such a pod only while *netclaim-nrihookd*(8) can check it. The chart sets this option with
 	_besideMultus: false_.

@@ -52,7 +52,7 @@ static const struct cli_option options_table[] = {
 	{CLI_OPTION(struct operator_options, network_status_driver, "network-status-driver", CLI_TEXT, "NAME",
 		"with --network-status: the driver that attaches the networks")},
 	{CLI_OPTION(struct operator_options, is_without_multus, "without-multus", CLI_FLAG, NULL,
-		"with --network-status: make the pods that Multus has left require nrihookd")},
+		"with --multus-pods: report the pods that Multus has left; with --network-status: make them require nrihookd")},
 	{CLI_OPTION(struct operator_options, wait_applied_s, "wait-applied", CLI_UINT, "SECONDS",
 		"write nothing: wait until the nodes run their configurations, print the result and exit"),
 		.min = 1, .max = 86400},
@@ -73,8 +73,8 @@ static int check_options(const struct operator_options *options, struct err *err
 {
 	if ((options->cluster_config || options->then_status) && !options->wait_applied_s)
 		return err_set(err, ERR_INVALID, "--cluster-config and --then-status need --wait-applied");
-	if (options->is_without_multus && !options->network_status)
-		return err_set(err, ERR_INVALID, "--without-multus needs --network-status");
+	if (options->is_without_multus && !options->network_status && !options->watches_multus_pods)
+		return err_set(err, ERR_INVALID, "--without-multus needs --network-status or --multus-pods");
 	if (options->wait_applied_s && (options->names || options->metrics_address))
 		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
 	if (options->network_status && (options->names || options->wait_applied_s))

@@ -331,6 +331,7 @@ void operatord_start(struct operatord *o)
 	o->watched[SOURCE_PODS].path = kube_path("v1", NULL, "pods", NULL, NULL);
 	o->watched[SOURCE_PODS].query = CONTROLLER_LIVE_PODS;
 	o->world.multus_pods.is_watched = o->options->watches_multus_pods;
+	o->world.multus_pods.is_without_multus = o->options->is_without_multus;
 	if (o->options->watches_multus_pods)
 		watch(o, SOURCE_PODS);
 	probe(o);

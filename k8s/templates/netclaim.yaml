@@ -22,6 +22,9 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 {{- end }}
 {{- if $needs.multusPods }}
 {{- $_ := set $values.extraArgs "operatord" (append (.Values.extraArgs.operatord | default list) "--multus-pods") }}
+{{- if and .Values.multusAnnotation.enabled (not .Values.multusAnnotation.besideMultus) }}
+{{- $_ := set $values.extraArgs "operatord" (append $values.extraArgs.operatord "--without-multus") }}
+{{- end }}
 {{- end }}
 {{- if .Values.monitoring.podMonitor.enabled }}
 {{- $option := print "--metrics-address=" (include "netclaim.metricsAddress" .) }}

@@ -153,6 +153,7 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
 	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
 	json_t *conditions = json_object_get(status, "conditions"), *own;
+	json_t *left = multus_pods_report_left(&w->multus_pods);
 	cleanup_free char *text = NULL;
 	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
 	cleanup_buf struct buf shortage = BUF_INIT;
@@ -177,5 +178,6 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 				? json_integer((json_int_t)c->tally.down) : NULL));
 	if (c->spec.n_entries > 0 || json_object_get(status, "networks"))
 		(void)json_object_set_new(status, "networks", network_status_list(w, c));
+	(void)(left ? json_object_set_new(status, STATUS_LEFT_PODS, left) : json_object_del(status, STATUS_LEFT_PODS));
 	return status;
 }

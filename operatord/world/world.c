@@ -381,10 +381,8 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 		services_event(&w->services, object, event == KUBE_DELETED);
 		return w->services.is_outdated;
 	}
-	if (source == SOURCE_PODS) {
-		multus_pods_event(&w->multus_pods, object, event == KUBE_DELETED);
-		return w->multus_pods.has_changed;
-	}
+	if (source == SOURCE_PODS)
+		return multus_pods_event(&w->multus_pods, object, event == KUBE_DELETED);
 	if (source == SOURCE_API_SERVER) {
 		cluster_hosts_read_slice(&w->hosts, event == KUBE_DELETED ? NULL : object);
 		return true;

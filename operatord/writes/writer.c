@@ -276,7 +276,8 @@ static void tell_hidden_fields(struct writer *w, struct config *c)
 static uint64_t facts_of(const struct world *w, const struct config *c)
 {
 	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
-		c->tally.working, c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0};
+		c->tally.working, c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0,
+		w->multus_pods.n_left_changes};
 
 	return hash_bytes_64(facts, sizeof(facts));
 }

@@ -242,19 +242,28 @@ static void judge_pending(struct pod_problems *p, const json_t *pod)
 		add_problem(p, name, "it has waited for its node for more than a minute", "");
 }
 
-json_t *pod_problems_end(struct pod_problems *p)
+json_t *pod_problems_end(struct pod_problems *p, const json_t *left)
 {
+	const json_t *names = json_object_get(left, "names");
+	const json_int_t n_unnamed = MAX(json_integer_value(json_object_get(left, "count")) -
+						 (json_int_t)json_array_size(names),
+		0);
 	json_t *listed = json_array(), *result;
 
 	JSON_FOR_EACH (pod, p->pending)
 		judge_pending(p, pod);
+	JSON_FOR_EACH (name, names)
+		if (json_is_string(name))
+			add_problem(p, json_string_value(name), "left by Multus",
+				"a new sandbox would lack the networks of its annotation: delete the pod");
 	JSON_FOR_EACH_MEMBER (pod, problem, p->problems)
 		if (json_array_size(listed) < MAX_LISTED)
 			(void)json_array_append_new(
 				listed, json_pack("{ss so}", "pod", pod, "problem",
 						json_shared(problem)));
 	result = json_pack("{sI sI so}", "withDevices", (json_int_t)json_object_size(p->served),
-		"withProblems", (json_int_t)json_object_size(p->problems), "problems", listed);
+		"withProblems", (json_int_t)json_object_size(p->problems) + n_unnamed,
+		"problems", listed);
 	json_decref(p->served);
 	json_decref(p->wanted);
 	json_decref(p->problems);

@@ -25,5 +25,6 @@ void pod_problems_add_pending(void *p, const json_t *pod);
 void pod_problems_add_event(void *p, const json_t *event);
 /* After the lists: reads the pods that are not Pending, but that a node has refused because of their annotation of Multus. */
 void pod_problems_read_refused(struct pod_problems *p);
-/* Frees *p, and returns {"withDevices": N, "withProblems": N, "problems": [{"pod", "problem"}]} with the first few problems. */
-json_t *pod_problems_end(struct pod_problems *p);
+/* Frees *p, and returns {"withDevices": N, "withProblems": N, "problems": [{"pod", "problem"}]} with the first few problems.
+ * left is the operator's STATUS_LEFT_PODS, or NULL. */
+json_t *pod_problems_end(struct pod_problems *p, const json_t *left);

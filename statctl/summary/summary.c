@@ -323,7 +323,10 @@ json_t *summary_make(const char *driver_name)
 	pod_problems_read_refused(&pods);
 	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
 		judge_daemons(&lists[OF_DAEMON_SETS], &lists[OF_DAEMON_PODS]), "rollouts",
-		"networks", "pods", pod_problems_end(&pods));
+		"networks", "pods",
+		pod_problems_end(
+			&pods, json_at(json_array_get(lists[OF_CLUSTER_CONFIGS].items, 0),
+				       "status", STATUS_LEFT_PODS)));
 	unread = &lists[lists[OF_CLAIMS].err.kind != ERR_NONE ? OF_CLAIMS : OF_PENDING].err;
 	if (unread->kind != ERR_NONE)
 		(void)json_object_set_new(json_object_get(summary, "pods"), "notChecked",

@@ -208,6 +208,34 @@ def test_addresses_of_multus_pods_are_not_given_away(played, cluster, namespace)
     assert {*played["a"].pods} == {"192.168.1.200", "192.168.1.202"}
 
 
+def test_status_names_the_pods_that_multus_has_left(played, cluster, namespace):
+    def make_pod(name, annotation="lan", limits=None, **more):
+        metadata = {"annotations": {"k8s.v1.cni.cncf.io/networks": annotation}}
+        main = {"name": "main", "image": "none", "resources": {"limits": limits}}
+        spec = {"containers": [main], **more}
+        cluster.make_pod(namespace, name, node="elsewhere", metadata=metadata, spec=spec)
+
+    def wait_left(*names):
+        wanted = {"count": len(names), "names": [f"{namespace}/{name}" for name in names]}
+        wanted = wanted if names else None
+        played.wait(lambda: played.operator.status("all").get("podsLeftByMultus") == wanted)
+
+    cluster.apply(*yaml.safe_load_all((ROOT / "k8s/operator/multus-pods.yaml").read_text()))
+    make_pod("old")
+    make_pod("moved", limits={"driver.example.com/lan.multus": "1"})
+    make_pod("on-host", hostNetwork=True)
+    make_pod("empty", annotation="")
+    played.join("a")
+    played.configure(LAN)
+    played.operator.start("operatord", "--multus-pods", "--without-multus")
+    wait_left("old")
+    make_pod("another")
+    wait_left("another", "old")
+    cluster.delete_pod(namespace, "old")
+    cluster.delete_pod(namespace, "another")
+    wait_left()
+
+
 def test_pod_of_another_network_holds_no_address_while_a_rollout_is_stopped(played, cluster):
     def is_behind(name):
         return REFUSED not in cluster.get(f"{NODES}/{name}")["spec"]["networks"]

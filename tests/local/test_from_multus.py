@@ -96,13 +96,16 @@ def test_way_over_and_back(cluster, follow):
         rows = cluster.shell("k8s/kubectl-netclaim pods").splitlines()
         return next((row for row in rows if row.startswith(f"{name} ")), "")
 
+    def summary():
+        return cluster.shell("k8s/kubectl-netclaim summary || true")
+
     assert not answers()
     left = template("left", "lan") | {"apiVersion": "v1", "kind": "Pod"}
     left["metadata"] |= {"name": "left", "namespace": "default"}
     cluster.create(left)
     lan_pods.wait_running(cluster, "left")
     follow("Convert the definitions", "Run beside Multus")
-    assert "served by Multus" in problem_of("left")
+    assert "served by Multus" in problem_of("left") and "0 with a problem" in summary()
     assert answers() and MAC in cluster.run("ip", "neighbor", "show", ADDRESS)
     assert not refuses_unknown()
 
@@ -111,7 +114,11 @@ def test_way_over_and_back(cluster, follow):
     wait_for(
         lambda: "it lacks an interface" in problem_of("left"), SECONDS, lambda: problem_of("left")
     )
-    assert "default/left: AttachFailed" in cluster.shell("k8s/kubectl-netclaim summary || true")
+    assert "default/left: AttachFailed" in summary()
+    # As for a pod that has its interface from Multus, no Event now tells of the pod.
+    cluster.kubectl("delete", "events", "--field-selector=involvedObject.name=left")
+    wait_for(lambda: "default/left: left by Multus" in summary(), SECONDS, summary)
+    assert "1 with a problem" in summary()
     command = "kubectl run x --image=busybox --annotations=v1.multus-cni.io/default-network=lan"
     assert "Warning" in cluster.shell(f"{command} --dry-run=server 2>&1")
     default, own = run_job(cluster)

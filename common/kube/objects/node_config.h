@@ -16,6 +16,8 @@
 /* A member of the status: the addresses that claims have from pools, as texts of spans. statd writes it
  * only if it knows all claims. */
 #define STATUS_IN_USE       "addressesInUse"
+/* A member of a ClusterConfig's status: {"count", "names"} of the pods that Multus has left. */
+#define STATUS_LEFT_PODS    "podsLeftByMultus"
 /* The reason of the condition Applied if a pool has no part of its ranges, and nothing else is missing. */
 #define REASON_NO_ADDRESSES "AddressesExhausted"
 /* A condition that is False while a claim waits for an address from ranges that the operator divides. Its
