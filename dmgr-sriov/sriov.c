@@ -48,26 +48,7 @@ static int check_root(const struct sriov *s, const struct sriov_config *c, struc
 		c->sysfs_root, s->sysfs_root, c->sysfs_root);
 }
 
-static bool makes_functions(const struct sriov_config *c, const char *if_name)
-{
-	const struct sriov_iface *iface = LIST_FIND(&c->ifaces, if_name, if_name);
-
-	return iface && iface->vf_count.v > 0;
-}
-
-/* Whether it has work for the child that the present configuration had not. */
-static bool has_new_work(const struct sriov_config *now, const struct sriov_config *next)
-{
-	if (next->reset_functions.v && !now->reset_functions.v)
-		return true;
-	for (size_t i = 0; i < next->ifaces.n; i++)
-		if (next->ifaces.v[i].vf_count.v > 0 &&
-			!makes_functions(now, next->ifaces.v[i].if_name))
-			return true;
-	return false;
-}
-
-/* The child ends when all is created, and only a privileged start can have another one. */
+/* The child ends when nothing needs it, and only a privileged start can have another one. */
 int sriov_configure(void *ctx, const void *config, struct err *err)
 {
 	const struct sriov_config *c = config;
@@ -77,7 +58,8 @@ int sriov_configure(void *ctx, const void *config, struct err *err)
 	if (check_root(s, c, err) < 0)
 		return -1;
 	needs_child = provisioner_has_ended(s->provisioner) &&
-		      (has_new_work(&s->config, c) || (s->host.binds && !s->keeps_child));
+		      ((sriov_config_needs_child(c) && !sriov_config_needs_child(&s->config)) ||
+			      (s->host.binds && !s->keeps_child));
 	s->keeps_child |= s->host.binds;
 	rec_fini(manager_sriov.config, &s->config);
 	rec_copy(manager_sriov.config, &s->config, config);

@@ -331,7 +331,7 @@ static int make_functions(struct sriov *s, struct lacks *notes)
 	/* any claim may ask for RDMA, and its function may need a new bind for a GUID */
 	s->keeps_child |= sysfs_has(s->sys_fd, "devices/virtual/misc/rdma_cm");
 	rc = provision(s->provisioner, s->sys_fd, ports.v, ports.n, wait_ms,
-		s->config.reset_functions.v || s->keeps_child || ports.may_grow, notes);
+		s->keeps_child || sriov_config_needs_child(&s->config), notes);
 	free(ports.v);
 	return ports.is_incomplete ? 1 : rc;
 }

@@ -125,8 +125,6 @@ static void add_matching(struct sriov *s, const struct sriov_iface *iface,
 			"interface %s: no physical function with SR-IOV matches",
 			iface->if_name);
 	to->is_incomplete |= !is_found;
-	to->may_grow |=
-		iface->vf_count.v > 0 && (!is_found || pattern_has_wildcard(iface->if_name));
 }
 
 void ports_open(struct sriov *s, struct ports *ret, struct lacks *notes)

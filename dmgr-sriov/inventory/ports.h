@@ -11,7 +11,6 @@ struct ports {
 	struct provision_iface *v; /* each link once; the caller frees it */
 	size_t n;
 	bool is_incomplete; /* an address or a pattern matches nothing */
-	bool may_grow;      /* an adapter that appears later may need virtual functions */
 };
 
 /* Finds the ports that are on the host, and brings up those with bringUp. Adds a note for what is not as configured. *ret is

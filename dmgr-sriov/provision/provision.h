@@ -3,8 +3,8 @@
 
 /*
  * Creates virtual functions. A child process without capabilities writes to sysfs, because a driver can
- * hang in these writes. It also changes drivers (rebind.h); unless claims need that, it exits when all
- * functions are created.
+ * hang in these writes. It also changes drivers (rebind.h); it exits if neither the configuration nor
+ * a claim can need it.
  */
 
 #include <net/if.h>

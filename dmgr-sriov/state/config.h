@@ -22,3 +22,12 @@ struct sriov_config {
 	struct rec_bool only_ifaces, reset_functions;
 	struct strlist nics; /* patterns */
 };
+
+/* Whether the child of provision.h must stay. A PF loses its VFs whenever its driver is reloaded, and then needs new ones. */
+static inline bool sriov_config_needs_child(const struct sriov_config *c)
+{
+	LIST_FOR_EACH (const struct sriov_iface, iface, &c->ifaces)
+		if (iface->vf_count.v > 0)
+			return true;
+	return c->reset_functions.v;
+}

@@ -282,7 +282,7 @@ START_TEST(what_is_there_is_left_alone)
 	assert_one_note("interface pf0: has 2 virtual functions, which are left as they are, "
 			"not 1 as configured; to have them made anew, remove them while no "
 			"pod uses one: echo 0 > /sys/bus/pci/devices/" PF0
-			"/sriov_numvfs, then restart dmgr-sriov");
+			"/sriov_numvfs");
 	ck_assert_int_eq(ask_one("pf0", 0, WAIT_MS), 0);
 	ck_assert_uint_eq(notes.n, 0);
 	assert_num_vfs(PF0, "2");

@@ -172,7 +172,7 @@ def test_holds_what_its_sign_says(running, name):
 
 @pytest.mark.slow
 def test_child_that_makes_functions(procs, rundir):
-    """It holds nothing but being root, and is there for as long as something is to be made."""
+    """It holds nothing but being root."""
     tree = SysfsTree(rundir / "sys")
     netclaim = nc.Netclaim(procs, rundir, nc.config({"sriov": {"enabled": True, "ifaces": [{"ifName": "pf0", "vfCount": 1}]}},
                                             [{"name": "all", "filter": {}}]))
@@ -188,7 +188,6 @@ def test_child_that_makes_functions(procs, rundir):
     assert now["NoNewPrivs"] == "1"
     tree.pf("0000:01:00.0", "pf0", 4)
     wait_for(lambda: tree.num_vfs("0000:01:00.0") == 1, 10, "the next try")
-    wait_for(lambda: not procs_module.children_of(manager.pid), 5, "the child's end")
 
 
 def test_one_program_alone_enters_namespaces(running):

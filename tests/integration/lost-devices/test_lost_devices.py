@@ -407,6 +407,20 @@ def test_function_is_removed_and_created_again(adapter_node):
     assert new.port.vlan[0] == 0
 
 
+def test_functions_return_when_their_port_has_lost_them(adapter_node):
+    """As after a reload of the PF's driver. Nobody restarts dmgr-sriov."""
+    node = adapter_node
+    adapter = node.simulation.add("ice", "port0")
+    node.start(ifaces=[{"ifName": "port0", "vfCount": 1}])
+    (function,) = adapter.functions
+    with node.use(function, LINK) as use:
+        adapter.remove_function(function)
+        wait_for(lambda: "net1" in use.pod.ip("-4 address"), 15, "the pod's new interface")
+        wait_ready(use)
+        (new,) = adapter.functions
+        assert new is not function and new.port.vlan[0] == 100
+
+
 def test_driver_is_bound_again(adapter_node):
     """As when its module is loaded again. The new link is on the host, and the sandbox runs."""
     node = adapter_node

@@ -670,7 +670,6 @@ def test_functions_are_made(statd, start, tree):
     tree.vf("0000:02:00.0", 0, "0000:02:00.1", driver="vfio-pci")  # the write has created no function here
     wait_for(lambda: len(statd.next_inventory()) == 4 and not any("pf9" in note for note in statd.notes), 10, "pf9")
     assert tree.num_vfs("0000:04:00.0") == 1
-    wait_for(lambda: not children_of(process.pid), what="the end of the child that has nothing left to do")
 
 
 def test_child_is_gone_when_nothing_is_configured(statd, manager):
@@ -1269,7 +1268,7 @@ def test_driver_that_hangs_keeps_nobody_waiting(statd, start, tree):
     numvfs = os.open(tree.dir("0000:02:00.0") / "sriov_numvfs", os.O_RDONLY)
     signal.signal(signal.SIGIO, signal.SIG_IGN)
     fcntl.fcntl(numvfs, fcntl.F_SETLEASE, fcntl.F_RDLCK)
-    process = start()
+    start()
     statd.next_hello()
     statd.restore()
     devices = {d["name"]: d for d in statd.inventories.get(timeout=patient(30))["devices"]}
@@ -1282,4 +1281,3 @@ def test_driver_that_hangs_keeps_nobody_waiting(statd, start, tree):
     os.close(numvfs)
     assert max(took) < 3 * STRETCH
     wait_for(lambda: tree.num_vfs("0000:02:00.0") == 4, 10, "the driver")
-    wait_for(lambda: not children_of(process.pid), 10, "the end of the child")

@@ -1093,8 +1093,26 @@ def find_anew(pf, functions, held=None):
     (sriovlib.PCI / pf / "remove").write_text("1")
     pathlib.Path("/sys/bus/pci/rescan").write_text("1")
     ip("link", "set", wait_for(lambda: link_of(pf), 20, "the adapter"), "up")
-    sriovlib.set_count(pf, VFS)
+    wait_for(lambda: len(sriovlib.vfs_of(pf)) == VFS, 60, "the functions that dmgr-sriov creates again")
     wait_links(lambda: {key: address for key, address in functions().items() if key != held})
+
+
+def test_driver_of_the_port_is_reloaded(procs, rundir, functions):
+    """The pod gets a new function, and nobody restarts dmgr-sriov."""
+    pf = sriovlib.pfs()[1]
+    with contextlib.closing(Cycle(procs, rundir)) as cycle:
+        held = cycle.hold(functions()[pf, 0], 1001, "net1")
+        cycle.prepare(held)
+        cycle.attach(held)
+        (sriovlib.PCI / pf / "driver/unbind").write_text(pf)
+        assert "net1" not in held.netns.ip("-br", "link")
+        pathlib.Path("/sys/bus/pci/drivers_probe").write_text(pf)
+        ip("link", "set", wait_for(lambda: link_of(pf), 20, "the adapter"), "up")
+        wait_for(lambda: "net1" in held.netns.ip("-br", "link"), 60, "the repair")
+        assert vlan_of(pf, 0) == 1001 and len(sriovlib.vfs_of(pf)) == VFS
+        cycle.detach(held)
+        cycle.unprepare(held)
+        assert cycle.node.rows() == []
 
 
 def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
