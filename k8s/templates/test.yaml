@@ -9,6 +9,8 @@ kind: Pod
 metadata:
   name: netclaim-test
   namespace: {{ .Values.namespace.name | default .Release.Namespace }}
+  labels:
+    app.kubernetes.io/name: netclaim-test
   annotations:
     helm.sh/hook: test
 spec:

@@ -70,9 +70,7 @@ def documented(cluster, lan):
                      {"registry.example.com": real_cluster.REGISTRY, "/usr/local/bin": str(cluster.desk),
                       "node=worker-1": f"node={real_cluster.NODE}", "--timeout=2m": f"--timeout={real_cluster.POD_SECONDS}s"})
     yield
-    doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell)
-    cluster.kubectl("delete", "-f", "k8s/crds")
-    cluster.check_removed()
+    cluster.remove_netclaim()
 
 
 @pytest.fixture(scope="session")
@@ -90,11 +88,7 @@ def chart(cluster):
     assert "serving: pods with claims can start" in cluster.run(helm, "test", "netclaim", "--namespace", "kube-system", "--logs")
     cluster.kubectl("-n", "kube-system", "delete", "pod", "netclaim-test")
     yield update
-    without_helm = "kubectl delete -f k8s/daemonset.yaml -f k8s/admission.yaml -f k8s/rbac.yaml"
-    doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell,
-                     {without_helm: f"{helm} uninstall netclaim --namespace kube-system --wait"})
-    cluster.kubectl("delete", "-f", "k8s/crds")
-    cluster.check_removed()
+    cluster.remove_netclaim()
 
 
 @pytest.fixture(scope="module")

@@ -16,6 +16,7 @@ import shutil
 import subprocess
 
 import clients
+import doc_commands
 import servers
 from controlplane import ADMIN, GO_ENVIRONMENT, SERVICE, Cluster, new_directory
 from procs import BUILD, ROOT
@@ -161,14 +162,17 @@ class RealCluster(Cluster):
         self.kubectl("-n", "kube-system", "rollout", "restart", "daemonset/netclaim")
         self.wait_driver()
 
+    def remove_netclaim(self):
+        """As docs/update.md says."""
+        commands = doc_commands.read("docs/update.md", "Remove from a cluster")
+        doc_commands.run(commands, lambda script: self.shell(f"PATH=$PWD/k8s:$PATH\n{script}"), {"uninstall": "uninstall --crds"})
+        self.check_removed()
+
     def check_removed(self):
         """Deletes what is the user's, too. Nothing of netclaim is left in the cluster, nor on the node but virtual functions,
         which the driver does not delete, and empty directories with old sockets."""
-        self.kubectl("delete", "resourceslices", f"--field-selector=spec.driver={DRIVER}")
         self.kubectl("delete", "deviceclasses,resourceclaimtemplates", "--all")
-        self.kubectl("-n", "kube-system", "wait", "--for=delete", "pod", "-l", "app.kubernetes.io/name=netclaim",
-                     f"--timeout={POD_SECONDS}s")
-        kinds = ("resourceslices,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,configmaps,secrets,leases,"
+        kinds = ("pods,resourceslices,clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,configmaps,secrets,leases,"
                  "validatingadmissionpolicies,validatingadmissionpolicybindings,customresourcedefinitions")
         objects = re.findall(".*(?:netclaim|cilium).*", self.kubectl("get", kinds, "--all-namespaces", "-o", "name"))
         assert not objects, f"left in the cluster: {objects}"

@@ -52,5 +52,4 @@ def test_package(cluster, systemd):
     device_pods.delete(cluster, "dummy-later", *device_pods.KINDS)
 
     systemd("apt-get purge --yes netclaim")
-    cluster.kubectl("delete", "-f", "k8s/crds", "-f", "k8s/rbac.yaml", "-f", "k8s/admission.yaml")
-    cluster.check_removed()
+    cluster.remove_netclaim()

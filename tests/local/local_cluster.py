@@ -23,7 +23,6 @@ import socket
 import subprocess
 from collections.abc import Callable
 
-import doc_commands
 import servers
 from controlplane import SERVICES, new_directory
 from nsfd import Netns
@@ -386,9 +385,4 @@ class LocalCluster(RealCluster):
     def uninstall(self) -> None:
         """Removes the example and the chart, as docs/update.md says."""
         self.kubectl("delete", "deployment", "peer", "--cascade=foreground")
-        commands = doc_commands.read("docs/update.md", "Remove from a cluster")
-        manifests = "kubectl delete -f k8s/daemonset.yaml -f k8s/admission.yaml -f k8s/rbac.yaml"
-        with_helm = "helm uninstall netclaim --namespace kube-system"
-        doc_commands.run(commands, self.shell, {manifests: with_helm})
-        self.kubectl("delete", "-f", "k8s/crds")
-        self.check_removed()
+        self.remove_netclaim()

@@ -20,6 +20,9 @@ def test_getting_started(cluster):
     doc_commands.run(doc_commands.read("docs/cluster.md", *sections), cluster.shell, changes)
     pods = [cluster.pod("default", name) for name in cluster.pods_of("peer")]
     assert {pod["spec"]["nodeName"] for pod in pods} == set(NODES)
+    refusal = cluster.shell("k8s/kubectl-netclaim uninstall 2>&1 && echo removed || true")
+    assert "pods still have devices of netclaim, such as default/peer-" in refusal
+    cluster.kubectl("get", "daemonset", "netclaim", "--namespace=kube-system")
     cluster.uninstall()
 
 
@@ -31,7 +34,5 @@ def test_with_kubectl(cluster):
         "node=worker-1": f"node={NODE}",
     }
     doc_commands.run(doc_commands.read("docs/manifests.md", *sections), cluster.shell, changes)
-    doc_commands.run(doc_commands.read("docs/update.md", "Remove from a cluster"), cluster.shell)
-    cluster.kubectl("delete", "-f", "k8s/crds")
-    cluster.check_removed()
+    cluster.remove_netclaim()
     shutil.copytree(ROOT / "k8s", cluster.source / "k8s", dirs_exist_ok=True)  # the page edits them
