@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The main job, once and in the open: starts the daemons, runs two commands that claim an interface each and exchange
+"""The main job, once and in the open: starts the daemons, runs two commands that get an interface each and exchange
 packets, and shows that nothing is left. demo.py BUILD, as root in a network namespace of its own."""
 import json
 import os
@@ -28,43 +28,10 @@ kind: CiliumNetworkDriverNodeConfig
 metadata:
   name: worker-node-1
 spec:
-  deviceManagerConfigs:
-    macvlan:
-      enabled: true
-      ifaces:
-        - parentIfName: eth0
-          count: 3
-  pools:
+  networks:
     - name: lan
-      filter:
-        deviceManagers: [macvlan]
-  addressPools:
-    - name: lan
-      ranges:
-        - subnet: 192.168.1.0/24
-          rangeStart: 192.168.1.200
-          rangeEnd: 192.168.1.239
-          gateway: 192.168.1.1
-"""
-
-CLAIM = """\
-apiVersion: resource.k8s.io/v1
-kind: ResourceClaim
-metadata:
-  name: nic
-spec:
-  devices:
-    requests:
-      - name: nic
-        exactly:
-          deviceClassName: lan
-    config:
-      - opaque:
-          driver: networkdriver.cilium.io
-          parameters:
-            podIfName: net1
-            interface:
-              addressPool: lan
+      subnet: 192.168.1.0/24
+      range: 192.168.1.200-192.168.1.239
 """
 
 
@@ -86,7 +53,6 @@ def demo(procs, directory, router):
     netclaim = nc.Netclaim(procs, directory)
     netclaim.config_path.write_text(CONFIG)
     os.chdir(directory)
-    pathlib.Path("nic.yaml").write_text(CLAIM)
     at = ["--runtime-dir", str(netclaim.runtime_dir)]
     to_run = [*at, "--statd-user", procs_module.STATD_USER]
     subprocess.run(["ip", "-batch", "-"], check=True, text=True,
@@ -102,13 +68,10 @@ def demo(procs, directory, router):
     netclaim.start_netnsd()
     netclaim.start_macvlan()
     subprocess.run([f"{BUILD}/statctl", *at, "status", "--wait=10"], check=True, stdout=subprocess.DEVNULL)
-    show("statctl", "devices", options=at)
+    show("statctl", "pools", options=at)
 
-    say("2. A claim: one device of the pool, as net1, with an address")
-    print(CLAIM)
-
-    say("3. A command gets an interface in a network namespace of its own, and waits")
-    server = show("netclaim-run", "--claim", "nic.yaml", "--name", "server", "--", "sh", "-c",
+    say("2. A command gets an interface of that network in a network namespace of its own, and waits")
+    server = show("netclaim-run", "--network", "lan", "--name", "server", "--", "sh", "-c",
                   "ip -brief -4 address show net1; cat", options=to_run,
                   start=subprocess.Popen, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     with server:
@@ -116,21 +79,21 @@ def demo(procs, directory, router):
         assert shown, "the first command has not started"
         print(shown, end="")
 
-        say("4. A second command gets another, and reaches the first; a third reaches the LAN's router")
-        show("netclaim-run", "--claim", "nic.yaml", "--name", "client", "--", "ping", "-c", "3", "-i", "0.2", "-W", "2",
+        say("3. A second command gets another, and reaches the first; a third reaches the LAN's router")
+        show("netclaim-run", "--network", "lan", "--name", "client", "--", "ping", "-c", "3", "-i", "0.2", "-W", "2",
              shown.split()[2].partition("/")[0], options=to_run)
-        show("netclaim-run", "--claim", "nic.yaml", "--name", "client", "--", "ping", "-c", "1", "-W", "2", "192.168.1.1",
+        show("netclaim-run", "--network", "lan", "--name", "client", "--", "ping", "-c", "1", "-W", "2", "192.168.1.1",
              options=to_run)
         show("statctl", "allocations", options=at)
 
-    say("5. All have ended: the devices are free again")
-    show("statctl", "devices", options=at)
+    say("4. All have ended: the interfaces and addresses are free again")
+    show("statctl", "pools", options=at)
     left = {"links": sorted(set(links()) - set(before)), "rows": netclaim.rows()}
     procs.finish()
     print(f"left over: {left['links'] or 'no'} links, {left['rows'] or 'no'} allocations, no processes")
     if any(left.values()):
         raise SystemExit("something was left")
-    say("In a cluster the kubelet and the container runtime ask for the same, for each pod with a claim: see README.md.")
+    say("In a cluster the kubelet and the container runtime ask for the same, for each pod in the network: see README.md.")
 
 
 def main():
