@@ -43,7 +43,7 @@ def running(report, chosen):
     """In a process of its own, because the cluster takes that into another network namespace."""
     argv = [sys.executable, "-B", __file__, str(chosen.pods), str(chosen.bursts)]
     done = subprocess.run(argv, stdout=subprocess.PIPE, text=True, check=True)
-    rows, (measured, spent) = [], json.loads(done.stdout)
+    rows, (measured, spent, memory) = [], json.loads(done.stdout)
     for count, cases in measured.items():
         for case, seconds in cases.items():
             more = None if case == PLAIN else median(seconds) - median(cases[PLAIN])
@@ -60,6 +60,8 @@ def running(report, chosen):
     rows = [[part, *(median(spent[case][part]) for case in CASES)] for part in (*PARTS, REST)]
     title = f"Processor time until {chosen.pods} pods are Running"
     report.table("running-cpu", title, ["s", *CASES], rows)
+    title = f"Memory of the chart's pods, after {chosen.pods} pods have started on two nodes"
+    report.table("running-memory", title, ["MiB", "PSS", "anonymous"], memory)
 
 
 def ratio_of(seconds):
@@ -94,6 +96,21 @@ def processor_seconds():
     return {part: ticks[part] / os.sysconf("SC_CLK_TCK") for part in (*PARTS, REST)}
 
 
+def memory_rows(n_nodes):
+    """The mean of the nodes' pods, and of the operator's replicas."""
+    kib, n_operators = collections.defaultdict(collections.Counter), 0
+    for path in pathlib.Path("/proc").glob("[0-9]*/smaps_rollup"):
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            name = path.with_name("comm").read_text().strip()
+            if name.startswith(PARTS["netclaim"]):
+                n_operators += name == "operatord"
+                for key, size, _ in map(str.split, path.read_text().splitlines()[1:]):
+                    kib[name == "operatord"][key] += int(size)
+    pods = ("a node's pod", kib[False], n_nodes), ("an operator", kib[True], n_operators)
+    keys = "Pss:", "Anonymous:"
+    return [[name, *(sums[key] / count / 1024 for key in keys)] for name, sums, count in pods]
+
+
 @contextlib.contextmanager
 def plugin_chained(cluster):
     """Every new pod gets a macvlan of eth0, with an address from host-local. The runtime gives
@@ -120,18 +137,25 @@ def plugin_chained(cluster):
         write(node, NETWORK, text)
 
 
-def seconds_to_run(cluster, case, count):
-    """Also returns the processor seconds of each part."""
+def start_pods(cluster, case, count):
     import lan_pods
 
     without = {"resourceClaims": [], "containers": [lan_pods.container(resources={})]}
     idle = {"resourceClaims": [{"name": "link", "resourceClaimTemplateName": idle_driver.TEMPLATE}]}
     changes = {CLAIM: {}, IDLE: idle}.get(case, without)
-    nodes, before, started = list(cluster.nodes), processor_seconds(), time.monotonic()
+    nodes = list(cluster.nodes)
     for number in range(count):
         lan_pods.create_pod(cluster, f"timed-{number}", nodes[number % len(nodes)], **changes)
     watch = f"{PODS}?labelSelector=test=local&fieldSelector=status.phase!=Running&limit=1"
     wait_for(lambda: not cluster.items(watch), 120, "running pods")
+
+
+def seconds_to_run(cluster, case, count):
+    """Also returns the processor seconds of each part."""
+    import lan_pods
+
+    before, started = processor_seconds(), time.monotonic()
+    start_pods(cluster, case, count)
     seconds = time.monotonic() - started
     spent = {part: now - before[part] for part, now in processor_seconds().items()}
     assert ("net1" in cluster.in_pod("timed-0", "ip -o address")) == (case in (CLAIM, PLUGIN)), case
@@ -168,7 +192,9 @@ def main(many, bursts):
                 cases = CASES if number < bursts else (CLAIM, IDLE)
                 for case in random.sample(cases, len(cases)):
                     measure(case, (1, 1, 1, many) if number < bursts else (many,))
-    json.dump([measured, spent], sys.stdout)
+        start_pods(cluster, CLAIM, many)
+        memory = memory_rows(len(cluster.nodes))
+    json.dump([measured, spent, memory], sys.stdout)
 
 
 if __name__ == "__main__":
