@@ -171,6 +171,12 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 		Other problems of the claim's status. Virtual machines behind a bridge in the pod,
 		and the node's firewall on a bridge of the node, are not checked.
 
+	With *kubectl netclaim*, *diagnose* and *explain* first look for a cause in the cluster's
+	objects. If *diagnose* finds one, it exits with 4, and *-o json* has the cause in the list
+	_problemsInCluster_. Both commands exit with 1 if the pod's node is off. If _ADDRESS_ is the
+	netclaim address of another pod, and the first pod has no fault, *diagnose* checks the other
+	pod too, except with *-o json*.
+
 	With *-o json* or *-o yaml*, the output has _result_, _connection_ and _devices_. Each
 	device has _device_, _interface_, _result_, _hints_ and _checks_. Each check has _check_,
 	_result_, _message_, and _dropsConnection_, which is true if the connection fails for
@@ -351,6 +357,9 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	device. It reports such a network as not tested. That is also the result if the network's
 	filter allows no ping, or if its devices are for DPDK. It does not test pools in the long form.
 
+	A kubelet sometimes asks for a new pod's claim too early, and tries again a minute later. If
+	you may patch pods, the command annotates that pod, so that the kubelet tries again at once.
+
 	With *-o json* or *-o yaml*, the output has _result_ and _tests_. Each test has _network_,
 	_node_ and the four checks, each with _result_, _summary_ and possibly _reason_.
 
@@ -358,6 +367,11 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	Only with *kubectl netclaim*: shows the daemons, the rollouts, the networks and the pods with
 	problems of the whole cluster, in at most 24 lines. What has a problem comes first. With
 	*-o json* or *-o yaml*, the output has _version_, _daemons_, _rollouts_, _networks_ and _pods_.
+
+	The command exits with 4 if daemons are not ready, a rollout has stopped, or no node offers a
+	network. Daemons that an update replaces, or that have started in the last minute, do not change
+	the exit status. Neither does a pod's own problem. A part that you have no permission to list is
+	_not checked_. *kubectl netclaim status* begins with this summary.
 
 *report*
 	Writes a tar archive for a bug report to standard output. On a host it has statd's status,
@@ -617,11 +631,22 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 ; end list
 
+# THE KUBECTL PLUGIN
+
+*kubectl netclaim* runs most commands in netclaim's pod on each node, or with *--node* on one node.
+*diagnose* and *explain* find a pod's node themselves. *check* and *convert* read files on your own
+machine, of up to 1 MiB each.
+
+*kubectl netclaim pods* needs permission to list pods and ResourceClaims. It also reads Events,
+Nodes, ResourceSlices and DeviceClasses, to show more details. It reports two pods that have the
+same MAC address in one network and VLAN, except in an ipvlan network. It compares them across
+namespaces only if you may list the ResourceClaims of all namespaces. If you have changed the
+chart's value _driverName_, add *--driver*.
+
 # CONVERSION
 
 This section states what *convert* does with each field. _docs/multus.md_ is the guide for
-moving from Multus, and says what you must do about each case. In this section, "definition"
-means a NetworkAttachmentDefinition.
+moving from Multus. In this section, "definition" means a NetworkAttachmentDefinition.
 
 *convert* reads _spec.config_ as the CNI plugins do. It accepts one plugin or a list of plugins,
 and ignores the case of field names.
