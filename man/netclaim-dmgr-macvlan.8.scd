@@ -14,7 +14,7 @@ veths on a bridge
 *dmgr-macvlan* gives pods macvlan, ipvlan and VLAN interfaces on top of an interface of the node,
 and veths on a bridge of the node. The interface of the node is the _parent_. This page and the
 daemon's messages use the word _child_ for a pod's interface of any of these types.
-_docs/plain-nics.md_ has examples.
+_docs/networks.md_ has examples.
 
 For the parent _eth0_ the devices are named _eth0-0_, _eth0-1_ and so on. Their interfaces are named
 _eth0.0_, _eth0.1_ and so on, unless the claim chooses a name. If the entry of the configuration has the
@@ -34,10 +34,8 @@ In the following cases a parent has no devices of any type, and *statctl status*
 - The parent is a port of a bridge, a bond, a team or Open vSwitch.
 - The parent is not an Ethernet interface.
 
-When a parent is deleted, the kernel deletes its children. Running pods get their children back when
-the parent exists again and is up. If the parent becomes a port of a bridge or bond, a pod keeps its
-VLAN interface. The bridge or bond then receives no frames of that VLAN, so a note in
-*statctl status* names the pod's claim.
+If the parent becomes a port of a bridge or bond, a pod keeps its VLAN interface. The bridge or bond
+then receives no frames of that VLAN, so a note in *statctl status* names the pod's claim.
 
 No other device manager offers a parent as a whole device. If the parent is a VF, no manager offers
 its PF either. If an older claim already has the parent or that PF, dmgr-macvlan offers no children
@@ -166,6 +164,11 @@ Only one of two conflicting entries has devices. That is the entry that has prep
 else the first entry. *statctl status* has a note about the other entry, and the configuration does
 not count as applied.
 
+If your users do not trust each other, set _type_ in each entry. Otherwise one user's ipvlan can block
+the macvlans of all other users of the parent, or the reverse.
+
+With ipvlan in the mode _l3_, other hosts need a route to the pod's address through the pod's node.
+
 # CHOOSING THE PARENT
 
 A pattern has the syntax of *glob*(7), and is compared with the names and alternative names of the node's
@@ -229,7 +232,9 @@ for that VLAN.
 
 An entry with _type: vlan_ and _vlan_ has one device, whatever its _count_ is. That device is the
 VLAN interface itself, so the scheduler places no second pod for the entry on the node. The device
-is not offered while the node uses that VLAN.
+is not offered while the node uses that VLAN. Prefer such an entry to the parameter _vlan_ of a claim.
+The scheduler does not read parameters, so it may choose a node where the VLAN is in use, and the pod
+then does not start.
 
 The list _vlans_ in a pool's limits also applies to the VLAN of an entry. Before an ipvlan child in
 a VLAN gets an IP address, netclaim probes for an address conflict only if the node has an address
@@ -282,7 +287,9 @@ unchanged, unless the port was deleted.
 
 A pod may rename its interface and add the interface to a bridge inside the pod, to connect guests
 that have other MAC addresses. If the device has a packet filter, netclaim drops the frames of the
-bridge inside the pod.
+bridge inside the pod. If the port is deleted, the pod gets a new interface, and must add it to its
+bridge. If the pod has given the old name to another interface, as KubeVirt does, the repair fails.
+Create such a pod again.
 
 With _type: bridge_, the fields _mode_ and _hostAccess_ and the parameters _rdma_ and _bond_ are
 refused. The node needs no _hostAccess_, because it reaches the pods through the bridge.
@@ -329,9 +336,32 @@ flag, the claim is refused. dmgr-macvlan looks for such interfaces on the node, 
 namespaces that *ip netns list-id* shows. These include the namespaces of all pods that have a veth
 or netkit pair.
 
-If a claim books _bandwidth_, a *tc-tbf*(8) qdisc in the pod limits what the child sends. If the
-kernel refuses the qdisc, the pod still starts, and the claim's status says that the limit is not
-enforced.
+# BANDWIDTH
+
+If a claim books _bandwidth_, a *tc-tbf*(8) qdisc in the pod limits what the child sends. Some packet
+sockets bypass the qdisc, such as that of DPDK's driver af\_packet. On Linux 5.16 or later, nftables
+rules limit these sockets too, but allow a burst of about one second's data.
+
+If the kernel refuses the qdisc or the rules, the pod still starts, and the claim's status says that
+the limit is not enforced.
+
+# REPAIRS
+
+When a parent is deleted, the kernel deletes its children. Running pods get their children back when
+the parent exists again and is up. If the entry chooses its parent by a MAC address, a pattern or the
+default route, the parent may return under another name. The new child has the parent's present MTU.
+If _interface.mtu_ is set, the repair waits until the parent allows that MTU.
+
+When the parent of a VLAN child goes down, the kernel deletes the child's routes. The pod gets them
+back when the parent is up again.
+
+When the parent's MTU falls below 1280, the kernel deletes the child's IPv6 addresses. IPv4 keeps
+working, and the child has the problem _impaired_ until the MTU is large enough again.
+
+If the parent's MTU falls and rises again while dmgr-macvlan is not running, the child's lower MTU
+cannot be told from one that the pod has set. dmgr-macvlan restores the MTU only if it is below 1280.
+
+dmgr-macvlan does not notice if the parent is moved to another network namespace and deleted there.
 
 # HOST ACCESS
 
@@ -349,6 +379,18 @@ with a link-local IPv6 source. The host macvlan therefore answers no ARP request
 solicitation, and takes no configuration from a router or a DHCP server. For this filter the kernel
 needs the modules _sch_ingress_ and _cls_bpf_. Host access also works with strict reverse path
 filtering.
+
+If NetworkManager or systemd-networkd configures every interface of the node, it may give the host
+macvlan an address. Make it ignore that interface. For systemd-networkd, create the file
+_/etc/systemd/network/05-netclaim-host.network_:
+
+```
+[Match]
+Name=nchost*
+
+[Link]
+Unmanaged=yes
+```
 
 The node gets routes to the addresses that netclaim has given the pod. These are static addresses,
 and addresses from a range, a DHCP server or an IPAM plugin. The node never gets a route to an
