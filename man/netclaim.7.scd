@@ -155,6 +155,51 @@ netclaim notes in three places what it has prepared:
 - The alias of an interface contains the claim's UID. netclaim uses this _mark_ only to find
   devices that were left on the host.
 
+# FEATURES OF DYNAMIC RESOURCE ALLOCATION
+
+Some features of DRA need a feature gate of Kubernetes. *statctl status* shows which of these
+gates the API server has enabled. netclaim uses these features:
+
+*prioritized lists*, *matchAttribute*, *distinctAttribute*
+	These work with all of netclaim's devices.
+
+*extended resources*
+	A container can ask for a network under _resources.limits_.
+
+*consumable capacity*
+	Several claims can share a device, such as the receive queues or the bandwidth of one
+	adapter.
+
+*partitionable devices*
+	A node can offer both a PF and its VFs. The scheduler then gives pods either the whole PF
+	or its VFs. See _offer_ in *netclaim*(5).
+
+*device taints*, *device health*
+	A faulty device gets a taint, and the pod's status reports the fault. See *FAULTS OF
+	DEVICES*.
+
+*admin access*
+	A monitoring pod can see devices that other pods use. See *Monitors* in *netclaim*(5).
+
+*device metadata*
+	A container can read the attributes and addresses of its devices from a file. See
+	*Metadata in containers* in *netclaim*(5).
+
+netclaim does not use these features:
+
+*counters for an adapter's VLANs or bandwidth*
+	A counter subtracts the same amount for every claim of a device, but claims need
+	different bandwidths and VLANs.
+
+*binding conditions*
+	They are for devices that become ready only after the scheduler has chosen them. netclaim
+	offers a VF only when it exists and has its driver.
+
+*compatibility groups*
+	They are for parts of a device that cannot be used together. The VFs of an adapter can
+	all be used together, whichever drivers they have, and netclaim never changes an
+	adapter's mode (legacy or switchdev).
+
 # PROBLEMS OF ALLOCATIONS
 
 An allocation is a device that a claim holds. It can have the following problems, of which the gravest
@@ -167,7 +212,7 @@ counts them by kind.
 _lost_
 	The kernel has taken the device, or its settings, from the claim.
 
-	See _docs/lost-devices.md_.
+	See _docs/running-pods.md_.
 
 _failed_
 	The last attempt to attach, repair, detach or free the device has failed.
@@ -330,6 +375,38 @@ _netclaim@NAME:NETWORK_
 	Holds a device of this network under the name _NAME_, see *--name* in *netclaim-run*(1).
 	Add further networks after further colons.
 
+Services that join the same instance share its interfaces and addresses.
+
+# UPDATES
+
+Running pods keep their devices while the daemons are replaced. Three seconds before the
+DaemonSet's pod stops, the node withdraws its devices from the scheduler; see *--drain* in
+*netclaim-draplugind*(8). A pod whose claim was allocated before that can still reach the node.
+Its first start fails, and the kubelet tries again after 60 to 90 seconds.
+
+The old daemons wait up to 20 seconds until the pods that are already starting have their
+devices. In the containers that start first, the metadata file may then lack some addresses and
+numbers of receive queues.
+
+A pod can start without its devices in three cases:
+
+- The runtime creates the pod's sandbox only after these 20 seconds.
+- The runtime recreates the pod's sandbox during the update.
+- netclaim has refused the pod before the update, and the kubelet's next attempt comes while
+  netclaim is stopped.
+
+The new daemons attach the devices if possible, and create the Event _AttachedLate_. The runtime's
+default validator prevents all three cases, see *NOTES* in *netclaim-nrihookd*(8).
+
+Keep _maxSurge: 0_ in the DaemonSet. Only one instance of netclaim can manage a node's devices. With
+a higher value, the new pod would have to report Ready without having managed any device, and
+Kubernetes would install a faulty version on every node.
+
+A node can switch between the DaemonSet and the Debian package without a reboot. Remove the old
+installation first, and then install the new one. Remove the package with *apt remove*, because
+*apt purge* deletes the records and sockets in _/run/netclaim_, even if the DaemonSet's pod already
+uses them.
+
 # LOGS
 
 Under systemd, the daemons log to the journal, with structured fields. Otherwise they log to
@@ -410,7 +487,7 @@ state of each process.
 	_resources.claims_. Otherwise the second pod starts without the device. The admission
 	policy in _k8s/one-pod.yaml_ prevents that.
 
-*a container was given a claim of which nothing is prepared on this node*
+*a container of the pod has a claim of which nothing is prepared on this node*
 	The kubelet considers the claim prepared, but statd has released it. Delete the pod,
 	so that the claim is prepared again.
 
