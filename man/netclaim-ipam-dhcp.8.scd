@@ -64,7 +64,7 @@ socket could keep a device from returning to the host.
 
 A lease is not released when its pod ends if all of the following is true. The next pod of the same name then gets the same lease.
 
-- The address pool sends a host name, by _dhcp.sendHostName_ or _dhcp.hostName_.
+- The address is from a network with _dhcp: true_, or from an address pool with _dhcp.sendHostName_ or _dhcp.hostName_.
 - The interface has its MAC address from _stableMAC_, _hardwareAddr_ or _vf.mac_.
 - A StatefulSet owns the pod, or the interface belongs to a command of *netclaim-run*(1). With a claims directory, statd reads
   the pod's owner from a Pod in that directory.

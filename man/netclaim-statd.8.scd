@@ -262,6 +262,17 @@ ResourceSlices
 	when more than max(64, 9 × the number of pools) free devices come before that pool's
 	first free device. Such a move rewrites all slices of the node.
 
+## Writes to the API server
+
+When a pod starts, statd writes the status of its claim. If the pod gets an address from a range, statd also writes the
+node's list of used addresses, _status.addressesInUse_ of the NodeConfig. Pods that start together share one write of that list.
+
+When a pod ends, statd writes the list within 30 seconds. One write covers all pods that have ended or started meanwhile.
+statd writes at once if no address is in use any more, or if the node was using at least three quarters of its part of the range.
+
+When a network is added or removed, the operator writes each node's NodeConfig, and statd writes the status of the
+NodeConfig and the ResourceSlices.
+
 # EVENTS
 
 In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
@@ -299,7 +310,7 @@ _DeviceImpaired_ (Warning)
 _DeviceLost_ (Warning)
 	The kernel has removed the pod's device.
 
-	See _docs/lost-devices.md_.
+	See _docs/running-pods.md_.
 
 _DeviceOutdated_ (Warning)
 	A change of the configuration has not reached the running pod.

@@ -134,11 +134,7 @@ _spec.nodesViaEth0_ (boolean)
 	With _true_, pods reach all Nodes and the API server through eth0, even if a claimed interface's subnet
 	or routes cover their addresses. It needs netclaim's operator. The default is _false_.
 
-	The addresses are the _InternalIP_ and _ExternalIP_ addresses of all Nodes, the pod's own included, and
-	the endpoints of the API server. NetworkPolicies then apply to these connections.
-	*netclaim-operatord*(8) passes the addresses on together with those of load balancers, and pods treat
-	them alike; see *What stays on eth0*. Without the operator the field has no effect, and *statctl status*
-	says so.
+	See *Other nodes on eth0*.
 
 _spec.clusterID_ (text)
 	A DNS name from which _interface.stableMAC_ derives MAC addresses. It must be the same on all nodes, and
@@ -819,7 +815,7 @@ _addressSpace_ (text, up to 253 bytes)
 	only lets two devices of a node have the same address. Two networks with a common subnet in different
 	spaces must differ in _parent_ or _vlan_, and only one of them can have _hostAccess_. If an address of a
 	named space is probed, see *Address conflicts*, the pod's device sends the probe, because the node's
-	link may lead to another network.
+	link may lead to another network. Running pods keep their addresses when the field changes.
 
 _withoutPart_ (list of up to 576)
 	Set by the operator in a NodeConfig: the subnets in which the operator has no address left for the node.
@@ -1125,7 +1121,7 @@ prepared keeps the parameters with which it was prepared.
 ## Parameters
 
 The parameters of a device, in _opaque.parameters_, describe the interface in the pod.
-All of them are optional, and what is not set is left as it is. Their names are not
+All of them are optional, and each entry below says what happens without it. Their names are not
 case-sensitive, nor are values from a fixed list. A name that is not listed here is refused; if statd runs with
 *--unknown-parameters*=_warn_ it is ignored, with a warning in the log and an Event.
 
@@ -1488,7 +1484,8 @@ _defaultRoute_ (_Fallback_, _Preferred_ or _None_)
 	(_Preferred_), or left out (_None_). By default the interface has a default route only if its routes
 	include one.
 
-	With _Fallback_ the route has a higher metric. With _Preferred_ it comes first; see *Routing*. With
+	With _Fallback_ the route has a higher metric, but sockets that are bound to the interface use it. With
+	_Preferred_ it comes first; see *Routing*. With _None_ the pod still answers clients through the router. With
 	_Fallback_ and _Preferred_, the _gateway_ of an address pool or plugin becomes the default route if no
 	other default route is given. Of several preferred routes, the pod uses that of the interface that is
 	attached first. For the annotation of Multus that is the last entry.
@@ -1557,7 +1554,8 @@ _no-carrier_
 	For a member of a bond, the condition _NetworkReady_ does not become _False_.
 
 *statctl status* and the claim's conditions show the problem, see *Status*. The inspection is then repeated at growing
-intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_.
+intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_. netclaim does not watch
+for a host that takes the pod's address later; *statctl diagnose* repeats that check.
 
 ## Routing
 
@@ -1756,6 +1754,25 @@ the protocol 112, and are deleted with the pod's last device. They recognize a c
 1852007023. A claim with neither addresses nor routes gets no rules, so use _addressing: SLAAC_ for an interface that
 gets its addresses from an IPv6 router.
 
+## Other nodes on eth0
+
+A pod reaches other nodes through a claimed interface if its subnet or routes cover their addresses. No NetworkPolicy
+applies to these connections. _spec.nodesViaEth0_ keeps them on eth0, in IPv4 and IPv6, also with _defaultRoute: Preferred_.
+The field applies to all networks and to running pods. Other nodes can still connect to the claimed interface's address.
+
+The field covers the _InternalIP_ and _ExternalIP_ addresses of all Nodes, the pod's own included, and the endpoints of
+the API server. *netclaim-operatord*(8) passes these addresses on together with those of load balancers, and pods treat
+them alike; see *What stays on eth0*. Without the operator the field has no effect, and *statctl status* says so.
+
+- Pods follow nodes that join or leave: at once in a small cluster, and within 50 seconds with 1,000 nodes.
+- A pod gets at most 256 routes for nodes and load balancers. Consecutive addresses share routes. If the cluster needs
+  more, *kubectl netclaim networks* reports it; then list the nodes' address blocks in _spec.clusterSubnets_.
+- If a node, the API server or a Service has the address of the interface's router, connections to that address use
+  eth0. The pod still sends other traffic through that router on the claimed interface.
+- In a pod with *wg-quick*(8), the nodes in the interface's subnet stay on that interface, because the rules of wg-quick
+  come first.
+- A socket that is bound to the claimed interface or to its address still reaches the nodes through that interface.
+
 ## Packet filters
 
 A network, a pool, and the parameters of a class or claim can have the lists _ingress_ and _egress_. They have the only
@@ -1848,7 +1865,8 @@ The connections of eth0 are then tracked too, but not filtered, and the node's _
 
 A filter is refused with VFIO, RDMA, a receive queue, an ipvlan in mode _l3s_, and _attach: multus_. A pod can bypass
 a filter with NET\_ADMIN or a packet socket. *statctl traffic* reports a pod that has removed its filter or renamed
-its interface; netclaim does not set the filter again. *statctl traffic -o json* and the metrics count the drops of
+its interface. netclaim sets a removed filter again only when statd restarts, or when it next updates the pod's interface.
+*statctl traffic -o json* and the metrics count the drops of
 ingress, egress, anti-spoofing and the bandwidth limit separately. The drops of a bond are the sum over its members.
 
 A filter does not see the frames that a bridge in the pod forwards. If a device of the type _bridge_ has _ingress_,
