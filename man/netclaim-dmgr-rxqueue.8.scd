@@ -47,6 +47,14 @@ offered.
 dmgr-rxqueue removes the offered and the claimed queues from the NIC's RSS table. It removes
 them again when another program changes the table or the number of queues.
 
+To reduce the NIC's number of queues to N, run _ethtool -X INTERFACE equal N_ before _ethtool -L
+INTERFACE combined N_, because the kernel refuses to remove a queue that is in the RSS table. Some
+drivers, such as igb, need that even after dmgr-rxqueue has restored the table.
+
+Some drivers do not show their RSS table, so a pod may see the node's packets in its queue. The
+queues are still offered, with the attribute _dedicatedQueues: false_ and a note in *statctl
+status*.
+
 A queue is not offered while the RSS table, an n-tuple rule or the RSS context of a rule still
 sends packets to it. While reading the table or the rules fails, no queue of the NIC is
 offered.
@@ -80,6 +88,21 @@ of the pod and the condition _Ready_ in the claim's status give the reason.
 The state in a claim's status has the fields of the Cilium Network Driver: _physicalIfName_,
 _reservedQueueIDs_, _shareID_, _podIfName_, _physicalQueueID_ and _virtualQueueID_.
 _virtualQueueID_ is 1 until a lease gives the queue another number.
+
+## Zero-copy receive and the pod network
+
+With io\_uring, the program uses the netkit device only to register its buffers. The packets of
+its TCP connection still reach the pod through _eth0_. The kernel cannot read a payload that is
+in these buffers, so it drops the packet if the path goes through a veth or a bridge. According
+to the kernel's source, zero-copy receive:
+
+- works if a tc program on the NIC calls _bpf\_redirect\_peer()_ to a netkit device;
+- should work if that program redirects to a veth, and the claim has _rxQueue.netkit_;
+- should work from Linux 7.2 on if the node routes packets to a netkit device;
+- fails if the node routes or bridges packets to a veth.
+
+netclaim provides no such tc program. It checks neither the pod network, nor the container's
+capabilities and seccomp profile.
 
 # LOST AND IMPAIRED QUEUES
 
@@ -123,6 +146,7 @@ dmgr-rxqueue never notices these changes:
 - Another rule matches before the claim's rule, and sends the pod's packets to another queue.
 - *tc*(8) or accelerated RFS steers packets in a way that *ethtool -n* does not show.
 - An XDP program is attached after the pod has started.
+- The pod sets the interface that has the lease down.
 
 # OPTIONS
 
@@ -238,6 +262,11 @@ _rxQueue.netkit_
 	in single mode with that name, dmgr-rxqueue uses it. Any other interface with that name
 	is an error, even if _podIfName_ contains _%d_.
 
+	A program can use the device only to open the queue; the kernel drops packets that ordinary
+	sockets send on it. A packet that no AF\_XDP socket takes reaches the pod through _eth0_.
+	AF\_XDP uses zero-copy mode on this device if the driver supports it. On _eth0_, which is
+	one end of a netkit pair, AF\_XDP always uses copy mode.
+
 	The lease is required. If the kernel does not support leases, dmgr-rxqueue refuses the
 	claim. If the kernel has no netkit, or the driver does not support leases, the pod does
 	not start.
@@ -247,6 +276,9 @@ _rxQueue.podEndpoint_, _rxQueue.allTraffic_
 	for the pod. Each rule takes the last free location in the NIC's table. The rules are
 	deleted when the pod ends. The pod does not start if the NIC accepts no rules, if its
 	table is full, or if another rule matches the same traffic.
+
+	On ixgbe, all rules of the NIC must match on the same header fields. On i40e and ice, that
+	applies to all rules for the same protocol.
 
 	If _podEndpoint_ gives the port by its name, statd reads the Pod object to find the
 	number. If statd runs with *--claims-dir*, the Pod object must be in a file in that

@@ -285,6 +285,9 @@ A ResourceSlice can hold 32 attributes and capacities for each device, which is 
 whole table. If a device has more, the last attributes without a domain appear only in the
 claim's metadata file.
 
+For a VF that Multus attaches, netclaim also writes the name of the representor into the field
+_representor-device_ of the DeviceInfo file.
+
 The capacity _bandwidth_ is the speed of the PF's link in bits per second, like 25G. All VFs of
 the PF share this speed. From Kubernetes 1.36 on, a claim that requests 10G gets a VF of a PF
 with at least that speed. To limit the VF's rate, set _vf.maxTxRate_.
@@ -384,6 +387,37 @@ port settings and the MAC address, whatever the claim asked for. It also restore
 interface, see *RESTORED SETTINGS*. The unprepare fails while the VF is still in another
 network namespace.
 
+# DRIVERS
+
+mlx5
+	With the spoof check, a VF can send only from the MAC address in its port settings.
+	dmgr-sriov cannot read the MAC address of a VF that is bound to vfio-pci. To use the spoof
+	check with such a VF, also set _vf.mac_.
+
+ice, i40e
+	These drivers reset a VF when it gets a new VLAN or MAC address. The VF's driver, iavf,
+	refuses requests during the reset. Only the PF has an RDMA device.
+
+	_vf.mac_ locks the VF's MAC address. If the VF already has that address, ice ignores the
+	request and sets no lock. dmgr-sriov then sets a temporary address first, and the requested
+	address afterwards. This resets the VF twice.
+
+ixgbe, igb
+	The VFs pass no traffic while their PF is down.
+
+idpf
+	The driver has no port settings, so _vlan_ and _vf_ are refused.
+
+bnxt
+	While the PF is down, bnxt creates no VFs, although it reports success.
+
+	bnxt ignores a change of _vf.vlanProto_ unless the VLAN ID changes too. It also does not
+	report a VLAN's protocol. If you have put a VF into an 802.1ad VLAN yourself, a claim with
+	_vlan_ therefore leaves the VF with your VLAN ID, but with the protocol 802.1Q.
+
+ena, gve, mana
+	These drivers cannot change a MAC address, so _interface.hardwareAddr_ is refused.
+
 # PHYSICAL FUNCTIONS
 
 A pool offers whole PFs if its _offer_ contains _physicalFunctions_, see *netclaim*(5):
@@ -465,6 +499,8 @@ Containers get the device files of VFIO, see *netclaim*(5), but no files of uio.
 isolates a VF that is already on vfio-pci, dmgr-sriov prepares the VF without device files. The
 claim's status gives the reason.
 
+A VF that you have bound to vfio-pci yourself stays on vfio-pci after the claim.
+
 With _driver: vfio-pci_ in the claim or its pool, dmgr-sriov binds the VF to vfio-pci at the
 prepare, after it has applied the port settings. It refuses the claim if the module is not
 loaded, if the VF has no IOMMU group, or if another device in the group has a driver. At the
@@ -487,6 +523,21 @@ With the parameter _bond_, VFs and whole NICs become the members of a bond in th
 network namespace, never on the host. If a member cannot be attached, the pod does not start.
 At the detach, dmgr-sriov deletes the bond and restores each member like any other device.
 
+The members can come from several requests of one claim. These devices cannot be members:
+
+- devices that are bound to vfio-pci
+- InfiniBand devices, and devices with the parameter _rdma_
+- macvlan, ipvlan and VLAN interfaces, and the interfaces of a network of the type _bridge_
+- devices that Multus attaches
+
+With _interface.hardwareAddr_ or _interface.stableMAC_, dmgr-sriov gives every VF the bond's MAC
+address through its PF. Without both, an _active-backup_ bond of VFs by default takes the address
+of its active member, and announces the new address after each failover.
+
+The options _mode_, _miimon_, _failOverMac_, _xmitHashPolicy_, _allSlavesActive_ and
+_tlbDynamicLb_ have the same names as in bond-cni. Its options _links_ and _linksInContainer_ are
+not needed.
+
 # RDMA
 
 With the parameter _rdma_, the pod gets the RDMA device of its VF or NIC, or the Soft-RoCE or
@@ -501,6 +552,9 @@ afterwards on the host. That is not possible for a VF that Multus attaches.
 A pool offers InfiniBand VFs if it has _offer: [infiniBandFunctions]_. The parameter _vf.guid_
 sets the node GUID and the port GUID for one claim. The driver reads the GUIDs only when it
 starts, so dmgr-sriov rebinds the driver before and after such a claim.
+
+A new mlx5 VF has the invalid GUID 0. On InfiniBand such a VF has no address, and on RoCE it
+cannot connect through _rdma\_cm_.
 
 If a VF has no valid GUID, dmgr-sriov gives it a GUID and rebinds its driver. The GUID is
 derived from the address of the PF and the PCI address of the VF, so it is the same after a
