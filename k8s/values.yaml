@@ -18,7 +18,7 @@ templateNamespaces: []
 # Further fields of the nodes' configuration, such as `clusterSubnets`, or the long form: `deviceManagerConfigs` and `pools`. With
 # pools, the chart configures all nodes and runs the operator, as it does with networks. See docs/reference/configuration.md.
 nodeConfig: {}
-#  # Pods reach all nodes and the API server through eth0, where NetworkPolicies apply; see docs/cluster.md.
+#  # Pods reach all nodes and the API server through eth0, where NetworkPolicies apply; see docs/routes.md.
 #  nodesViaEth0: true
 
 # The container image with all of netclaim's programs.
@@ -65,7 +65,7 @@ managers:
 ipamCni:
   # Runs the daemon even if no network needs it.
   enabled: false
-  # The nodes' directory of CNI plugins; see docs/distributions.md.
+  # The nodes' directory of CNI plugins; see docs/installation.md.
   binDir: /opt/cni/bin
   # The nodes' directory with the configuration of CNI plugins.
   confDir: /etc/cni/net.d
@@ -96,7 +96,7 @@ multusAnnotation:
   schedulers: []
   # Without `besideMultus`: `true` refuses a pod with the annotation `v1.multus-cni.io/default-network`, and `false` warns of it.
   refuseDefaultNetwork: false
-  # With `enabled`: whether the pods get the annotation `k8s.v1.cni.cncf.io/network-status`; see docs/network-status.md.
+  # With `enabled`: whether the pods get the annotation `k8s.v1.cni.cncf.io/network-status`; see docs/multus.md.
   networkStatus: true
 
 # Objects for the Prometheus Operator and Grafana; see docs/installation.md.

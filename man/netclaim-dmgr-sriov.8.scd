@@ -146,18 +146,18 @@ _nics_ (list of up to 1024)
 
 ; end list
 
-dmgr-sriov creates VFs once, when it has received its configuration:
+dmgr-sriov creates VFs by these rules:
 
 - It creates _vfCount_ VFs on each listed PF that has none. Unless _onlyIfaces_ is set, it also
   offers the VFs of PFs that are not listed.
 - It does not change a PF that has VFs, whatever their number, because pods may be using them.
   To change the number, wait until no pod uses one of the VFs. Then write 0 to
-  _/sys/bus/pci/devices/ADDRESS/sriov\_numvfs_, and restart dmgr-sriov.
+  _/sys/bus/pci/devices/ADDRESS/sriov\_numvfs_.
 - If a listed interface does not exist, has no SR-IOV or does not support the number,
   dmgr-sriov reports that and retries later. It serves the other PFs meanwhile.
-- When all VFs exist, dmgr-sriov creates no more until its next start. If a PF loses its VFs, a
-  note in *statctl status* asks you to restart dmgr-sriov. If a changed configuration needs new
-  VFs, dmgr-sriov exits, so that it is restarted.
+- Whenever a listed PF has lost all its VFs, as by a reload of its driver, dmgr-sriov creates them
+  again. To keep a PF without VFs, remove it from the configuration first.
+- If the configuration asked for no VFs and now does, dmgr-sriov exits, so that it is restarted.
 - It waits up to 15 seconds for a slow driver, or one second if the node has other VFs. Then it
   continues in the background, and offers the VFs as soon as they exist.
 - It reads the number of VFs back. If the driver has created none, dmgr-sriov asks again. If
@@ -488,6 +488,9 @@ then appear at the same PCI address. The claim gets the new NIC only if it has t
 address. dmgr-sriov does not attach any other NIC to that claim's pod, and does not change such
 a NIC when the claim ends.
 
+On Hyper-V and Azure with accelerated networking, Linux makes a VF a port of the synthetic adapter. That VF is therefore
+not offered.
+
 # FUNCTIONS FOR USER SPACE
 
 A VF has no interface if it is bound to _vfio-pci_ or to another user-space driver
@@ -712,8 +715,8 @@ dmgr-sriov runs as root with only the capability CAP_NET_ADMIN. It cannot gain p
 has a system call filter. It reads sysfs, and opens no file for writing. It receives the pod's
 network namespace, and a socket inside that namespace, as file descriptors.
 
-A child process without capabilities writes the number of VFs to sysfs, and exits when all VFs
-exist. The child keeps running if it may have to unbind and bind drivers. That is the case with
+A child process without capabilities writes the number of VFs to sysfs, and binds drivers. It
+runs only while it may be needed: with a _vfCount_ above 0, with
 _resetFunctions_, with a pool that allows a driver or offers InfiniBand, and on a node with
 RDMA.
 

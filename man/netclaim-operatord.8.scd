@@ -50,7 +50,8 @@ server. _k8s/operator_ in the source has a Deployment with two replicas and the 
 
 *kubectl get ndcc* shows for each ClusterConfig how many nodes it applies to, and how many of these nodes have
 received it, run it and refuse it. It also shows whether the rollout is complete. If not, the message of the condition
-_RolledOut_ says why.
+_RolledOut_ says why. The column _APPLIED_ counts the nodes that run the configuration. _LACKING_ counts those of them that lack a network or
+addresses. A node that has lost a network by the change is counted neither there nor under _REFUSED_.
 
 A node without a NodeConfig gets one at once. A change reaches *--max-unavailable* nodes at a
 time, and further nodes follow as these nodes report that they run it.
@@ -212,10 +213,23 @@ by other clients, except to annotations and finalizers, and leaves a slice alone
 A Service has no slices if it has no endpoints, loses its annotations or becomes
 invalid. While no operator runs, the slices stay as they are.
 
-A Warning Event on the Service reports a problem once, and again every 50 minutes and after a change of
-the leader: _InvalidService_, _UnknownAnnotation_, _NetworkNotFound_, _NoAddresses_ or
-_EndpointSliceRefused_. The Event _Published_ reports that the problem is over. operatord can tell whether the network
-exists only when a selected pod runs.
+A Warning Event on the Service reports a problem once, and again every 50 minutes and after a change of the leader. The
+Event _Published_ reports that the problem is over.
+
+_InvalidService_
+	The Service is not headless, has a selector, or lacks one of the two annotations or a valid value for it.
+
+_UnknownAnnotation_
+	The Service has another annotation with the driver's prefix. The Service still works.
+
+_NetworkNotFound_
+	Selected pods run, but none of them has the network. The message lists the networks of one pod.
+
+_NoAddresses_
+	The pods have the network, but no address there of the Service's _ipFamilies_.
+
+_EndpointSliceRefused_
+	The API server refuses the slices, for example because of a quota or an admission policy.
 
 # NETWORK STATUS
 
@@ -230,6 +244,29 @@ _k8s.v1.cni.cncf.io/networks_. Their data is from the status of the pod's claim 
 The annotation is written when that status shows that the pod has all its devices. It always has an entry for
 _eth0_ and for each network. The addresses of _eth0_ are added when the pod's status has them. While a device is
 lost or the pod has no sandbox, the annotation stays as it is.
+
+The first entry describes _eth0_. It has the name _pod\_network_ and no _mac_, whereas Multus names it after the
+cluster's CNI configuration. The other entries follow in the order of the pod's annotation. Interfaces that the pod
+gets by another limit or by a template are not listed. An entry has these fields:
+
+_name_, _interface_, _mac_
+	The NetworkAttachmentDefinition as _NAMESPACE/NAME_, and the name and MAC address of the interface.
+
+_ips_
+	The addresses, without prefix lengths. operatord updates them, for example when a DHCP server gives
+	another address.
+
+_gateway_
+	The value of _default-route_ in the pod's annotation. Multus lists the gateways of the default routes that
+	the CNI plugin returns.
+
+_device-info_
+	_pci-address_ and _pf-pci-address_ of a VF or a whole NIC. Unlike Multus, operatord writes no _rdma-device_,
+	_vhost-net_ or _representor-device_. If a pod has several devices on vfio-pci, their entries have neither
+	_device-info_ nor _mac_.
+
+_dns_ is always empty, and there is no _mtu_. If Multus is installed too, it first writes a value that lists only
+_eth0_, and operatord replaces that value. Nothing is written while the pod's node cannot reach the API server.
 
 operatord restores the annotation if another client changes or deletes it. If that happens again within a minute,
 or if the API server refuses the write, it pauses for that pod, from half a second to 30 seconds. It logs the first
@@ -327,7 +364,8 @@ refusal.
 	This is the _driverName_ of the nodes.
 
 *--without-multus*
-	With *--network-status*: make the pods that Multus has left require nrihookd.
+	With *--multus-pods*: report the pods that Multus has left; with *--network-status*: make them require
+	nrihookd.
 
 	With *--multus-pods*, operatord lists these pods in _status.podsLeftByMultus_ of each ClusterConfig, where
 	*kubectl netclaim status* finds them.

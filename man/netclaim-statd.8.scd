@@ -31,7 +31,7 @@ from its records and its last configuration. It then attaches, detaches and free
 usual. It prepares new claims only when the API server answers again.
 
 statd is ready when every device manager that the configuration enables has reported its
-devices. Only then does netclaim register with the kubelet and the container runtime. Only one
+devices. Only then does nrihookd register with the container runtime. Only one
 statd can run in a runtime directory.
 
 # OPTIONS
@@ -277,7 +277,7 @@ NodeConfig and the ResourceSlices.
 
 In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
 the same Event at most once in five minutes, unless the Event reports a further change of the
-configuration. It sends at most 20 Events in a burst.
+configuration. It sends at most 20 Events in a burst, and then one every ten seconds.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

@@ -2074,7 +2074,7 @@ _mode_ (_balance-rr_, _active-backup_, _balance-xor_, _broadcast_, _802.3ad_, _b
 	How the members share the traffic. There is no default: the class or the claim must set it.
 
 	_802.3ad_, _balance-tlb_ and _balance-alb_ are refused for VFs. A bond that changes a VF's MAC address
-	needs _interface.hardwareAddr_ or _vf.trust_.
+	needs _interface.hardwareAddr_, _interface.stableMAC_ or _vf.trust_.
 
 _miimon_ (text or integer)
 	The milliseconds between two checks of the members' links, 10 to 10000. The default is 100.
@@ -2090,7 +2090,7 @@ _downdelay_ (integer, 0 to 600000)
 _failOverMac_ (integer, 0 to 2)
 	For _active-backup_. With 0, all members get the bond's MAC address. With 1, the bond takes that of the
 	active member. With 2, the active member gets the bond's. The default is 1 if a member is a VF and
-	_interface.hardwareAddr_ is not set, otherwise 0.
+	neither _interface.hardwareAddr_ nor _interface.stableMAC_ is set, otherwise 0.
 
 	With 1, _neighbors_ are refused.
 
@@ -2129,6 +2129,13 @@ functions* (such as the VLAN) and *Bonds*, and these parameters:
 - _interface.staysDown_
 - _interfaceSysctlIPv6.disable\_ipv6_
 - _interfaceSysctlIPv6.stable\_secret_
+
+A parameter that is removed gets the value that a new pod would have. A route that is added later, also by the repair of
+a lost device, gets a higher metric than the route of another interface to the same destination. A new rule without a
+_priority_ may come before the rules of the pod's other interfaces.
+
+If the pod deletes an entry of _routes_ or _neighbors_, the entry stays deleted until that list changes. A dummy interface
+that the pod sets down and up gets its routes back only when netclaim restarts or next updates it.
 
 ## Metadata in containers
 
@@ -2183,6 +2190,39 @@ _NETCLAIM\_DEVICE\_ADDRESS_
 	One variable for each device. If a container has several requests, *netclaim-nrihookd*(8) uses these variables
 	to complete the two variables above. Without nrihookd, those two list only the devices of the last request.
 
+## The annotation of Multus
+
+With the chart's value _multusAnnotation_, a pod can ask for networks in the annotation
+_k8s.v1.cni.cncf.io/networks_. The annotation can have 32 entries and 8,192 bytes, and can name a
+shared network only once. The _limits_ of a network also apply to its values.
+
+An address in _ips_ needs no prefix length if it is in a subnet of the network. The pod then also
+gets the network's gateway and routes. If another host has the address, the pod still starts, and
+an Event reports the conflict. If several networks have a default route, the pod uses that of the
+entry with _default-route_, or else that of the last entry.
+
+statd refuses the pod in these cases:
+
+- An entry has an invalid value, or the key _cni-args_, _portMappings_, _bandwidth_,
+  _infiniband-guid_, _deviceID_ or _ipam-claim-reference_. Any other unknown key is ignored, with
+  the Event _ParameterIgnored_.
+- An entry has _name_ or _namespace_ twice, or uses JSON escapes in them.
+- The _default-route_ keys together name more than one gateway of an IP family.
+- The pod has no claim, because it is static or another scheduler has bound it. This does not
+  affect a pod that Multus serves.
+
+When the pod is created, an admission policy adds the limit _DRIVER/NETWORK.multus_ to its first
+container. That also works if a webhook adds the annotation. The limit belongs to the DeviceClass
+_NETWORK.multus.DRIVER_, which a ResourceQuota can name. *kubectl debug --copy-to* needs the option
+*--keep-annotations* for such a pod.
+
+If the network has _replacesResource_, the policy removes the pod's request for that resource. The
+container that had the request gets the limit, and with it the device files. If the pod requests
+more devices than it has entries, the policy keeps the request, and the pod stays Pending.
+
+The policy replaces _spec.nodeName_ with an affinity to that node, and lets such a pod tolerate all
+_NoSchedule_ taints. The pod stays Pending if the node has no room for it.
+
 ## Monitors
 
 A request with _adminAccess: true_ is for a program that observes devices. Its pod gets only the
@@ -2230,6 +2270,8 @@ _conditions_
 
 	If the kernel removes the device, both conditions are _False_, with the reason _DeviceLost_,
 	until the pod has the device again. netclaim does not notice what a pod does to its own interface.
+	Meanwhile _networkData_ has no _ips_, unless the device belongs to a bond that still works. If a repair fails, the
+	message has the error. After a restart of netclaim, a repair waits until the container runtime has reported the pod again.
 
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the

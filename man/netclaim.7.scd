@@ -119,8 +119,8 @@ _query.sock_
 before. On the first start after a boot there are no records, so it reads the status of the
 claims instead. Then statd listens on its sockets, and the other daemons connect in any order.
 statd is ready when every enabled device manager has reported its devices. statd then publishes
-the devices, draplugind registers with the kubelet, and nrihookd registers with the container
-runtime.
+the devices, and nrihookd registers with the container runtime. draplugind registers with the
+kubelet earlier, as soon as statd knows the driver's name.
 
 *Prepare.* The kubelet asks draplugind to prepare a claim, and draplugind calls statd. statd
 reads the claim and checks all of it before it touches a device. If the scheduler has allocated
@@ -294,12 +294,11 @@ that the hardware corrects is not a fault.
 
 If the kernel has not recovered from a PCI error, remove the PF and let the kernel find it
 again. *statctl explain* _DEVICE_ shows the PCI address of the PF. Removing the PF also removes
-its VFs, even from pods. When you restart dmgr-sriov, it creates new VFs, and the pods get them:
+its VFs, even from pods. dmgr-sriov then creates new VFs, and the pods get them:
 
 ```
 echo 1 > /sys/bus/pci/devices/ADDRESS/remove
 echo 1 > /sys/bus/pci/rescan
-systemctl restart netclaim-dmgr-sriov
 ```
 
 While one VF of a port has no driver, the kernel cannot recover that port's PF or any of its
@@ -418,6 +417,9 @@ shows the messages of all daemons about one claim:
 ```
 journalctl NETCLAIM_CLAIM=5f1c1f6e-7d0c-4c5f-9c5b-3f1f0a5b8a11
 ```
+
+The messages about attaching and detaching concern all claims of a pod. Find them by the pod's UID, with
+*NETCLAIM\_POD*.
 
 For more detail start a process with *--log-level* *debug*.
 

@@ -643,6 +643,13 @@ same MAC address in one network and VLAN, except in an ipvlan network. It compar
 namespaces only if you may list the ResourceClaims of all namespaces. If you have changed the
 chart's value _driverName_, add *--driver*.
 
+*kubectl netclaim uninstall* removes netclaim from the cluster, and can be repeated after an
+interruption. It runs *helm uninstall* if Helm has installed the DaemonSet. It then deletes the objects that have
+netclaim's labels _app.kubernetes.io/name_, and the Leases, EndpointSlices and ResourceSlices of the
+daemons. Without *--force*, it refuses while a pod has a device or a node offers receive queues.
+*--crds* also deletes the CRDs, and is refused if the cluster runs Cilium. With an option of kubectl such as
+*--context*, it asks you to run Helm yourself.
+
 # CONVERSION
 
 This section states what *convert* does with each field. _docs/multus.md_ is the guide for

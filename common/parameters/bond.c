@@ -71,8 +71,8 @@ PARAMETERS_OF(bond_fields){
 			BOND_MAC_FOLLOWS,
 			"For `active-backup`. With 0, all members get the bond's MAC address. With 1, the "
 			"bond takes that of the active member. With 2, the active member gets the bond's. The "
-			"default is 1 if a member is a VF and `interface.hardwareAddr` is not set, otherwise "
-			"0.")),
+			"default is 1 if a member is a VF and neither `interface.hardwareAddr` nor "
+			"`interface.stableMAC` is set, otherwise 0.")),
 	OF_BOND("member chosen by $",
 		REC_ENUM(struct bond_options, hash, "xmitHashPolicy", REC_OPTIONAL,
 			enum bond_hash, hash_names,

@@ -107,6 +107,21 @@ spec:
                   notReady:
                     description: Selected nodes that are not Ready; absent if there never were any.
                     type: integer
+              podsLeftByMultus:
+                description: The pods of the cluster that have Multus's annotation but no claim for it, so that
+                  a new sandbox would lack their networks. Absent if there are none, or while Multus is in use.
+                type: object
+                properties:
+                  count:
+                    description: The number of these pods.
+                    type: integer
+                  names:
+                    type: array
+                    x-kubernetes-list-type: atomic
+                    description: The first 100 of them.
+                    items:
+                      description: The namespace and the name, with a slash between them.
+                      type: string
               networks:
                 type: array
                 x-kubernetes-list-type: atomic

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Prepares a VF for one virtual machine of KubeVirt. See docs/kubevirt.md.
+# Prepares a VF for one virtual machine of KubeVirt. See docs/dpdk.md.
 # Replace worker-5 with your node, and ens2f0 with the interface of the PF.
 # The command "kubectl logs like-a-launcher" shows the files that KubeVirt's launcher pod gets.
 apiVersion: cilium.io/v2alpha1

@@ -596,7 +596,7 @@ def write_own_status(account, write, *neighbours):
 
 
 def test_token_that_is_bound_to_a_node(account):
-    """For daemons that run in no pod, as docs/cluster.md has it."""
+    """For daemons that run in no pod, as docs/installation.md has it."""
     server, node = account.server, account.nodes[0]
     token = server.service_account_token(*ACCOUNT, node=node)
     created = server.ok("POST", SLICES, slice_of(node), user=token)

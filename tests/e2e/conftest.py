@@ -53,7 +53,7 @@ def cluster(request, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def lan(cluster):
-    """The node's uplink is in the LAN of docs/manifests.md. Its router is tap0, in the cluster's own network namespace."""
+    """The node's uplink is in the LAN of docs/installation.md. Its router is tap0, in the cluster's own network namespace."""
     def change(verb):
         subprocess.run(["ip", "address", verb, "192.168.1.1/24", "dev", "tap0"], check=True)
         cluster.on_node(f"ip address {verb} 192.168.1.10/24 dev eth0")
@@ -64,8 +64,8 @@ def lan(cluster):
 
 @pytest.fixture(scope="module")
 def documented(cluster, lan):
-    """netclaim as docs/manifests.md installs it, with the pods of that page; removed as docs/update.md says."""
-    commands = doc_commands.read("docs/manifests.md", "Make the image available", "Install", "Configure a node", "Ping from pod to pod")
+    """netclaim as docs/installation.md installs it, with the pods of that page; removed as docs/update.md says."""
+    commands = doc_commands.read("docs/installation.md", "Make the image available", "Install", "Configure a node", "Ping from pod to pod")
     doc_commands.run(commands, cluster.shell,
                      {"registry.example.com": real_cluster.REGISTRY, "/usr/local/bin": str(cluster.desk),
                       "node=worker-1": f"node={real_cluster.NODE}", "--timeout=2m": f"--timeout={real_cluster.POD_SECONDS}s"})

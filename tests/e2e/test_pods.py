@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""netclaim as docs/manifests.md installs it, with the pods of that page; then pods with a device of each kind."""
+"""netclaim as docs/installation.md installs it, with the pods of that page; then pods with a device of each kind."""
 import cilium_examples
 import device_pods
 import pytest

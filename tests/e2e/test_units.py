@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""netclaim from its package, as units of systemd on the node: docs/cluster.md under "Without a DaemonSet"."""
+"""netclaim from its package, as units of systemd on the node: docs/installation.md under "Without a DaemonSet"."""
 import shlex
 import shutil
 import subprocess
@@ -13,7 +13,7 @@ from real_cluster import HERE, NODE, POD_SECONDS, SERVICE
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.skipif(BUILD.name != "release", reason="the package has the release build")]
 
-PAGE = "docs/cluster.md"
+PAGE = "docs/installation.md"
 
 
 @pytest.fixture

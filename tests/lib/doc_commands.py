@@ -4,7 +4,7 @@
 A page marks its commands as `sh`. A block marked `text` after them shows their output: each of its lines must occur there, in this
 order; … stands for any text, and the number of spaces does not matter.
 
-    commands = doc_commands.read("docs/manifests.md", "Install", "Configure a node")  # the blocks of these sections
+    commands = doc_commands.read("docs/installation.md", "Install", "Configure a node")  # the blocks of these sections
     doc_commands.run(commands, shell, {"node=worker-1": "node=test-1"})
 
 shell(script) runs a script with bash, raises an exception if that fails, and returns its output.

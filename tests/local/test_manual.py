@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The commands of docs/cluster.md and docs/manifests.md, and those that remove netclaim."""
+"""The commands of docs/cluster.md and docs/installation.md, and those that remove netclaim."""
 
 import shutil
 
@@ -33,6 +33,6 @@ def test_with_kubectl(cluster):
         "/usr/local/bin": str(cluster.desk),
         "node=worker-1": f"node={NODE}",
     }
-    doc_commands.run(doc_commands.read("docs/manifests.md", *sections), cluster.shell, changes)
+    doc_commands.run(doc_commands.read("docs/installation.md", *sections), cluster.shell, changes)
     cluster.remove_netclaim()
     shutil.copytree(ROOT / "k8s", cluster.source / "k8s", dirs_exist_ok=True)  # the page edits them

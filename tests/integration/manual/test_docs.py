@@ -201,7 +201,15 @@ def test_top_lists_every_page():
     """Its table is the navigation of the web site."""
     table = (ROOT / "README.md").read_text().split("\n## Documentation\n")[1].split("\n## ")[0]
     pages = [page.relative_to(ROOT) for page in (*ROOT.glob("docs/*.md"), *ROOT.glob("docs/reference/*.md"))]
-    assert [page for page in pages if f"]({page}) |" not in table] == []
+    merged = {page for page in pages if len((ROOT / page).read_text().splitlines()) <= 3}  # only a title and a link
+    assert [page for page in pages if (f"]({page}) |" in table) == (page in merged)] == []
+
+
+def test_guides_link_the_manual_pages_that_they_name():
+    """A cluster has no manual page installed."""
+    for path in ROOT / "README.md", *ROOT.glob("docs/*.md"):
+        without_links = re.sub(r"\[[^]]*\]\([^)]*\)", "", path.read_text())
+        assert re.findall(r"(?:netclaim|statctl)[\w-]*\(\d\)", without_links) == [], path.name
 
 
 def test_network_of_the_top_is_accepted(builddir):

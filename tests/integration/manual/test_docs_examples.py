@@ -87,7 +87,7 @@ def test_no_example_is_in_an_unmarked_block(page):
     assert re.findall(rf"^\s*(?:{keys}):.*", outside, re.MULTILINE) == []
 
 
-@pytest.mark.parametrize("page", ["manifests.md", "update.md"])
+@pytest.mark.parametrize("page", ["installation.md", "update.md"])
 def test_command_that_sets_the_image_names_every_manifest(page):
     (patterns,) = re.findall(r'sed -i ".*/netclaim.*" (.*)', (ROOT / "docs" / page).read_text())
     named = {path for pattern in patterns.split() for path in ROOT.glob(pattern)}
