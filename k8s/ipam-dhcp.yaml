@@ -2,8 +2,6 @@
 # Adds ipam-dhcp to the pods of the DaemonSet, for address pools with DHCP, and a second netnsd that opens its sockets:
 #
 #	kubectl -n kube-system patch daemonset netclaim --patch-file k8s/ipam-dhcp.yaml
-#
-# On OpenShift first add NET_RAW to allowedCapabilities in openshift.yaml.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:

@@ -412,6 +412,7 @@ def test_functions_return_when_their_port_has_lost_them(adapter_node):
     node = adapter_node
     adapter = node.simulation.add("ice", "port0")
     node.start(ifaces=[{"ifName": "port0", "vfCount": 1}])
+    wait_for(lambda: node.rows(nc.DEVICES), 15, "the function")
     (function,) = adapter.functions
     with node.use(function, LINK) as use:
         adapter.remove_function(function)
