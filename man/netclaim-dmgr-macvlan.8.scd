@@ -338,6 +338,9 @@ or netkit pair.
 
 # BANDWIDTH
 
+Each shared entry has its own capacity _bandwidth_. If several such entries have the same parent, divide
+the link speed among them with their field _bandwidth_, or their claims can book more than the link has.
+
 If a claim books _bandwidth_, a *tc-tbf*(8) qdisc in the pod limits what the child sends. Some packet
 sockets bypass the qdisc, such as that of DPDK's driver af\_packet. On Linux 5.16 or later, nftables
 rules limit these sockets too, but allow a burst of about one second's data.
