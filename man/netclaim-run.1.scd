@@ -51,8 +51,9 @@ _None_ for that fault. See *netclaim*(5).
 
 ## The name of a command
 
-netclaim identifies a command by the name that *--name* sets, or otherwise by _metadata.name_ of
-its claim. The unit _netclaim@.service_ takes *--name* from its instance name.
+netclaim identifies a command by the name that *--name* sets. Without that option, it uses the
+command's base name if *--network* is given, and otherwise _metadata.name_ of the claim. The unit
+_netclaim@.service_ takes *--name* from its instance name.
 
 A command that runs again under the same name gets the same DHCP host name, and the address that
 it last had from a range. With _interface.stableMAC_ it also gets the same MAC address. See
