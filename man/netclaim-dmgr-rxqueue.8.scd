@@ -45,7 +45,8 @@ offered.
 ## RSS and header split
 
 dmgr-rxqueue removes the offered and the claimed queues from the NIC's RSS table. It removes
-them again when another program changes the table or the number of queues.
+them again when another program changes the table or the number of queues. It keeps the rest of
+that program's table.
 
 To reduce the NIC's number of queues to N, run _ethtool -X INTERFACE equal N_ before _ethtool -L
 INTERFACE combined N_, because the kernel refuses to remove a queue that is in the RSS table. Some
