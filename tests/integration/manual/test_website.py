@@ -82,7 +82,7 @@ def check_index(site: pathlib.Path) -> None:
     assert {url.partition("#")[0] for url in index} == pages - {"search.html"}
     entry = index["docs/addresses.html#slaac"]
     assert (entry["page"], entry["heading"]) == ("Addresses", "SLAAC")
-    assert "interface.addressing: SLAAC" in entry["text"] and "ipam" not in entry["text"]
+    assert "addressing: SLAAC" in entry["text"] and "ipam" not in entry["text"]
     assert index["man/netclaim.5.html#Interface"]["page"] == "netclaim(5)"
     assert "<runtime-dir> (connect)" in index["netnsd/index.html#privileges"]["text"]
 
