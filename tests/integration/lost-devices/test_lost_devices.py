@@ -121,6 +121,20 @@ def test_parent_is_deleted_and_created_again(node, world):
         reports.cancel()
 
 
+def test_loss_is_seen_after_a_flood_of_reports(node, world):
+    """A manager stops reading the kernel's reports for a moment if they come too fast."""
+    node.start()
+    with node.use(0, CHILD) as use:
+        wait_ready(use)
+        configure(world.node, *[f"link set {PARENT} {state}" for state in ("down", "up")] * 300)
+        wait_ready(use)
+        world.node.ip(f"link delete {PARENT}")
+        wait_lost(use, f"its parent {PARENT} does not exist")
+        create_parent(world)
+        wait_ready(use)
+        assert reaches(use.pod, PEER[0])
+
+
 @pytest.mark.parametrize("away", ["dmgr-macvlan", "netnsd", "statd"])
 @pytest.mark.parametrize("returns", ["meanwhile", "afterwards"])
 def test_parent_goes_while_a_daemon_is_away(node, world, away, returns):
