@@ -14,7 +14,7 @@ from procs import wait_for
 
 # The harness of the tests has other defaults than the daemons.
 LOG_LEVEL = ("--log-level", "info")
-STATD_DEFAULTS = ("--prepare-wait", "30", "--status-delay", "1000", *LOG_LEVEL)
+STATD_DEFAULTS = ("--prepare-wait", "30", "--status-delay", "5000", *LOG_LEVEL)
 CALL_SECONDS = 300  # statd's own limit ends a prepare, also on an overloaded machine
 
 
