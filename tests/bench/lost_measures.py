@@ -79,6 +79,7 @@ def costs(node, claims, netns, chosen):
     wait_for(lambda: all(r["State"] == "attached" for r in node.rows()), 30, "the repairs")
     time.sleep(DAMPER_SECONDS)  # each repaired pod is inspected
     rows.append(cost(node, "the parent goes down and up", lambda: repeat(flap_link)))
+    rows.append(cost(node, "that goes on, too", lambda: repeat(flap_link, 2)))
     return rows
 
 
