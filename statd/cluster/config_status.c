@@ -61,6 +61,7 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 	} else {
 		if (error->status != 422 || r->attempts > 0) /* the spec has just changed, and the watch reports it */
 			tell_trouble(r, error);
+		r->is_backing_off = true;
 		look_in(r, kube_backoff_ms(r->attempts++, error->retry_after_ms));
 	}
 }
@@ -138,6 +139,7 @@ static void look(struct config_status *r)
 	json_t *status = NULL;
 	bool settled;
 
+	r->is_backing_off = false;
 	if (o->hidden)
 		r->attempts = 0;
 	if (!o->uid || o->hidden || r->call || r->no_status == o->epoch)
@@ -155,6 +157,8 @@ static void look(struct config_status *r)
 	look_again(r, &v, settled && !status);
 	if (status)
 		r->call = write_status(r, status, 0, on_written, r);
+	else if (settled)
+		r->attempts = 0;
 	verdict_fini(&v);
 }
 
@@ -171,7 +175,7 @@ void config_status_changed(struct config_status *r)
 	const bool is_soon = r->is_open && uv_is_active((const uv_handle_t *)&r->timer) &&
 			     uv_timer_get_due_in(&r->timer) <= MOMENT_MS;
 
-	if (r->attempts == 0 && !is_soon)
+	if (!r->is_backing_off && !is_soon)
 		look_in(r, MOMENT_MS);
 }
 

@@ -232,6 +232,19 @@ def test_status_is_written_when_it_differs(cluster, proxy, procs, rundir):
         made.kubelet.close()
 
 
+def test_node_reports_again_after_a_failure_that_no_write_has_ended(cluster, proxy, procs, rundir):
+    path = r"/ciliumnetworkdrivernodeconfigs/[^/]+/status"
+    answers = iter((500, 404))
+    proxy.rule("PATCH", path, lambda *call: faults.answer(next(answers))(*call), times=2)
+    made = Mocked(procs, rundir, cluster, server=proxy.url)
+    try:
+        made.statd.wait_log("the API server has no status for a", 30)
+        made.netclaim.patch_config(dummies(4))
+        made.netclaim.wait_conditions("Valid", "Applied")
+    finally:
+        made.kubelet.close()
+
+
 def test_start_with_an_invalid_configuration(cluster, procs, rundir):
     """Without an earlier one there is nothing to go on with."""
     netclaim = ClusterNetclaim(procs, rundir, cluster)
