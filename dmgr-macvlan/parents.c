@@ -264,7 +264,8 @@ static struct device *add_device(struct child_state *s, const char *suffix,
 			p->name);
 	else if (p->carrier.is_bad &&
 		 s->type.v != CHILD_BRIDGE) /* the first port gives it one */
-		device_add_fault(device, FAULT_NO_CARRIER, "parent %s has no carrier", p->name);
+		device_add_fault(device, FAULT_NO_CARRIER, "parent %s %s", p->name,
+			damper_carrier_text(&p->carrier));
 	if (p->presence.is_bad)
 		device_add_fault(device, FAULT_PCI_ERROR,
 			"the adapter of parent %s has not recovered from an error", p->name);

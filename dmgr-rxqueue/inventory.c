@@ -145,8 +145,8 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	if (json_array_size(state.reserved) > 0) {
 		rxqueue_make_device(&state, &ret_port->nic, device);
 		if (ret_port->carrier.is_bad)
-			device_add_fault(
-				device, FAULT_NO_CARRIER, "port %s has no carrier", link.name);
+			device_add_fault(device, FAULT_NO_CARRIER, "port %s %s", link.name,
+				damper_carrier_text(&ret_port->carrier));
 		inventory->devices.n++;
 	}
 	json_decref(state.reserved);

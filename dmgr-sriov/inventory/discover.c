@@ -204,10 +204,11 @@ static void add_faults(struct sriov *s, const struct function *f, struct device 
 		   *error = pf_error ? pf_error : pci_errors_describe(s, f->vf.addr);
 
 	if (f->pf && f->pf->admin.is_bad && !pci_is_physical(&f->vf) && !held_by_claim(s, f->pf->addr))
-		device_add_fault(ret, FAULT_NO_CARRIER,
-			"port %s is down: bring it up, or set bringUp for it in the configuration", f->pf->name);
+		device_add_fault(ret, FAULT_NO_CARRIER, "port %s %s", f->pf->name,
+			damper_flaps(&f->pf->admin) ? "has been set down repeatedly; the fault ends when it has stayed up for up to a minute"
+						    : "is down: bring it up, or set bringUp for it in the configuration");
 	else if (f->pf && f->pf->carrier.is_bad && !link_is_watched(&s->host.watches, ret->name, NULL))
-		device_add_fault(ret, FAULT_NO_CARRIER, "port %s has no carrier", f->pf->name);
+		device_add_fault(ret, FAULT_NO_CARRIER, "port %s %s", f->pf->name, damper_carrier_text(&f->pf->carrier));
 	if (f->is_prepared && nic_was_unplugged(s, &f->was))
 		device_add_fault(ret, FAULT_NO_DRIVER, "it was unplugged after its claim was prepared");
 	else if (f->has_lost_driver)

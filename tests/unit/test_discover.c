@@ -723,7 +723,7 @@ START_TEST(lost_carrier_and_driver_are_faults)
 	look();
 	assert_faults(DEV0, "no-carrier no-driver");
 	assert_faults(DEV1, "no-carrier");
-	ck_assert_str_eq(find(DEV1)->faults.v[0].message, "port pf0 has no carrier");
+	ck_assert_ptr_nonnull(strstr(find(DEV1)->faults.v[0].message, "port pf0 has lost its carrier repeatedly"));
 }
 END_TEST
 

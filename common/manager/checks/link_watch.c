@@ -145,8 +145,8 @@ bool link_watches_look(struct link_watches *watches, struct device_list *invento
 			continue;
 		again |= damper_look(&w->carrier, w->has_carrier, now_ms());
 		if (w->carrier.is_bad)
-			device_add_fault(
-				device, FAULT_NO_CARRIER, "its link in the pod has no carrier");
+			device_add_fault(device, FAULT_NO_CARRIER, "its link in the pod %s",
+				damper_carrier_text(&w->carrier));
 	}
 	return again;
 }

@@ -66,6 +66,12 @@ bool damper_flaps(const struct damper *d)
 	return d->n_drops >= MAX_DROPS;
 }
 
+const char *damper_carrier_text(const struct damper *d)
+{
+	return damper_flaps(d) ? "has lost its carrier repeatedly; the fault ends when the carrier has stayed for up to a minute"
+			       : "has no carrier";
+}
+
 bool damper_is_over(const struct damper *d, uint64_t now)
 {
 	return !d->is_failing && !d->is_bad && now - d->since_ms >= FORGET_MS;

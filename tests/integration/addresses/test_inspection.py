@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """What netclaim finds out about a link after its pod has started."""
 
+import json
 import subprocess
 
 import pytest
 
+import netclaim as nc
 from dhcpd import Dhcpd
 from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, network_ready, way
 from procs import wait_for
@@ -76,6 +78,18 @@ def test_router_that_is_off_is_not_blamed_on_the_pod(node, world):
         world.peer.ip(f"address delete {ROUTER[0]}/24 dev router")
         wait_inspected(node)
         assert not kinds(node)
+
+
+def test_parent_whose_carrier_has_flapped(node, world):
+    """The fault outlasts the flapping, and must not say that the carrier is missing."""
+    node.start_networks(NETWORK)
+
+    def flap_and_look():
+        for state in "down", "up":
+            world.node.ip(f"link set {UPLINK} {state}")
+        return "has lost its carrier repeatedly" in json.dumps(node.rows(nc.DEVICES))
+
+    wait_for(flap_and_look, 20, "the fault")
 
 
 @pytest.mark.parametrize("restarts", [False, True], ids=["running", "restarted"])
