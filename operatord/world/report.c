@@ -167,8 +167,9 @@ static char *cause_of(const json_t *object, enum report report)
 			"%.*s: %.*s; undo the change of the network or of the node's labels, or give the network a nodeSelector without this node",
 			MAX_NAME, text_at(lost, "name"), MAX_CAUSE, text_at(lost, "problem"));
 	else
-		cause = xasprintf("%.*s: %.*s", MAX_NAME, text_at(condition, "reason"),
-			MAX_CAUSE, text_at(condition, "message"));
+		cause = xasprintf("%.*s: %.*s%s", MAX_NAME, text_at(condition, "reason"),
+			MAX_CAUSE, text_at(condition, "message"),
+			strlen(text_at(condition, "message")) > MAX_CAUSE ? "..." : "");
 	str_sanitize(cause);
 	return cause;
 }

@@ -97,7 +97,8 @@ static json_t *judge_daemons(const struct relay_list *sets, const struct relay_l
 	const bool is_starting = has_unready_daemons(sets->items) &&
 				 pods->err.kind == ERR_NONE && !unready->has_old_pod;
 	cleanup_free char *names = format_names(unready->nodes),
-			  *update = xasprintf("; an update has reached %d", updated);
+			  *update = xasprintf(
+				  "; an update has replaced the pod on %d of them", updated);
 	json_t *part;
 
 	if (sets->err.kind != ERR_NONE)
@@ -118,7 +119,7 @@ static json_t *judge_daemons(const struct relay_list *sets, const struct relay_l
 
 /* --- ClusterConfigs ----------------------------------------------------------------------- */
 
-static json_t *judge_rollout(const json_t *config, bool has_operator)
+static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_restarting)
 {
 	const json_t *status = json_object_get(config, "status"),
 		     *rollout = find_condition(status, CONDITION_ROLLOUT);
@@ -139,12 +140,14 @@ static json_t *judge_rollout(const json_t *config, bool has_operator)
 		return make_part(RESULT_GOOD, "ClusterConfig %s is rolled out to %d node%s%s%s",
 			name, selected, plural((size_t)selected), *message ? "; " : "",
 			message);
-	if (str_equal(text_at(rollout, "reason"), "InProgress"))
-		return make_part(RESULT_IN_PROGRESS,
-			"ClusterConfig %s has reached %d of %d nodes%s%s", name,
-			number_at(status, "nodes", "updated"), selected, *message ? "; " : "",
-			message);
-	return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
+	if (!str_equal(text_at(rollout, "reason"), "InProgress"))
+		return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
+	/* A node reports the daemons that it lacks meanwhile, with advice that would mislead. */
+	if (is_restarting)
+		message = "the rollout goes on when netclaim's pods have restarted";
+	return make_part(RESULT_IN_PROGRESS, "ClusterConfig %s was sent to %d of %d nodes%s%s",
+		name, number_at(status, "nodes", "updated"), selected, *message ? "; " : "",
+		message);
 }
 
 /* During a rollout, a new network is offered nowhere at first. */
@@ -177,11 +180,13 @@ static json_t *judge_network(const json_t *status, bool is_settled)
 static void add_cluster_configs(json_t *summary, const struct relay_list *lists)
 {
 	const json_t *deployment = json_array_get(lists[OF_OPERATOR].items, 0);
+	const bool is_restarting = str_equal(
+		text_at(json_object_get(summary, "daemons"), "result"), RESULT_IN_PROGRESS);
 
 	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items) {
-		json_t *rollout =
-			judge_rollout(config, !deployment || number_at(deployment, "status",
-								     "availableReplicas") > 0);
+		json_t *rollout = judge_rollout(config,
+			!deployment || number_at(deployment, "status", "availableReplicas") > 0,
+			is_restarting);
 
 		(void)json_array_append_new(json_object_get(summary, "rollouts"), rollout);
 		JSON_FOR_EACH (network, json_at(config, "status", "networks"))

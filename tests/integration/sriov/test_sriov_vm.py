@@ -1088,11 +1088,13 @@ def test_pci_errors_that_the_kernel_recovers(procs, rundir, functions):
         wait_links(functions)
 
 
-def find_anew(pf, functions, held=None):
+def find_anew(pf, functions, held=None, is_configured=True):
     """As netclaim(7) has it for an adapter that the kernel could not recover. The link of the function `held` returns to its pod."""
     (sriovlib.PCI / pf / "remove").write_text("1")
     pathlib.Path("/sys/bus/pci/rescan").write_text("1")
     ip("link", "set", wait_for(lambda: link_of(pf), 20, "the adapter"), "up")
+    if not is_configured:
+        sriovlib.set_count(pf, VFS)
     wait_for(lambda: len(sriovlib.vfs_of(pf)) == VFS, 60, "the functions that dmgr-sriov creates again")
     wait_links(lambda: {key: address for key, address in functions().items() if key != held})
 
@@ -1150,7 +1152,7 @@ def test_pci_error_before_the_start(led, functions):
         pytest.skip("this version of the kernel recovers an adapter from the error")
     led.run()
     assert with_error(led.devices) == of_port
-    find_anew(pf, functions)
+    find_anew(pf, functions, is_configured=False)
     led.wait(lambda devices: of_port < set(devices) and not with_error(devices), "their end")
 
 
