@@ -205,7 +205,7 @@ static void add_faults(struct sriov *s, const struct function *f, struct device 
 
 	if (f->pf && f->pf->admin.is_bad && !pci_is_physical(&f->vf) && !held_by_claim(s, f->pf->addr))
 		device_add_fault(ret, FAULT_NO_CARRIER, "port %s %s", f->pf->name,
-			damper_flaps(&f->pf->admin) ? "has been set down repeatedly; the fault ends when it has stayed up for up to a minute"
+			damper_flaps(&f->pf->admin) ? "was set down repeatedly: keep it up, or set bringUp for it in the configuration; this fault then ends within a minute"
 						    : "is down: bring it up, or set bringUp for it in the configuration");
 	else if (f->pf && f->pf->carrier.is_bad && !link_is_watched(&s->host.watches, ret->name, NULL))
 		device_add_fault(ret, FAULT_NO_CARRIER, "port %s %s", f->pf->name, damper_carrier_text(&f->pf->carrier));

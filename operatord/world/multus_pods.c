@@ -44,15 +44,25 @@ static json_t *list_addresses(const json_t *pod)
 	return addresses;
 }
 
-/* The pod has the annotation, but no claim for it. "kubectl netclaim pods" has the same rule. */
+/* The pod's annotation names a network, but the pod has no claim for it. */
 static bool is_left(const json_t *pod)
 {
-	const json_t *annotations = json_at(pod, "metadata", "annotations");
+	const json_t *metadata = json_object_get(pod, "metadata"),
+		     *annotations = json_object_get(metadata, "annotations");
+	const char *key =
+		json_object_get(annotations, MULTUS_TAKEN) ? MULTUS_TAKEN : MULTUS_NETWORKS;
+	struct selections entries = {0};
+	struct err invalid;
+	bool names_network;
 
-	return (*text_at(annotations, MULTUS_NETWORKS) ||
-		       *text_at(annotations, MULTUS_TAKEN)) &&
-	       !pod_has_multus_limit(pod, NULL) &&
-	       !json_is_true(json_at(pod, "spec", "hostNetwork"));
+	if (pod_has_multus_limit(pod, NULL) ||
+		json_is_true(json_at(pod, "spec", "hostNetwork")))
+		return false;
+	names_network = selections_parse(text_at(annotations, key),
+				text_at(metadata, "namespace"), &entries, &invalid) < 0 ||
+			entries.n > 0;
+	selections_fini(&entries);
+	return names_network;
 }
 
 void multus_pods_begin(struct multus_pods *p)

@@ -98,7 +98,7 @@ static json_t *judge_daemons(const struct relay_list *sets, const struct relay_l
 				 pods->err.kind == ERR_NONE && !unready->has_old_pod;
 	cleanup_free char *names = format_names(unready->nodes),
 			  *update = xasprintf(
-				  "; an update has replaced the pod on %d of them", updated);
+				  "; an update has replaced %d of %d pods", updated, wanted);
 	json_t *part;
 
 	if (sets->err.kind != ERR_NONE)
@@ -142,7 +142,7 @@ static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_re
 			message);
 	if (!str_equal(text_at(rollout, "reason"), "InProgress"))
 		return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
-	/* A node reports the daemons that it lacks meanwhile, with advice that would mislead. */
+	/* While its pod restarts, a node reports daemons as missing, and advises to enable them. */
 	if (is_restarting)
 		message = "the rollout goes on when netclaim's pods have restarted";
 	return make_part(RESULT_IN_PROGRESS, "ClusterConfig %s was sent to %d of %d nodes%s%s",
@@ -180,8 +180,11 @@ static json_t *judge_network(const json_t *status, bool is_settled)
 static void add_cluster_configs(json_t *summary, const struct relay_list *lists)
 {
 	const json_t *deployment = json_array_get(lists[OF_OPERATOR].items, 0);
-	const bool is_restarting = str_equal(
-		text_at(json_object_get(summary, "daemons"), "result"), RESULT_IN_PROGRESS);
+	const struct unready_pods *unready = lists[OF_DAEMON_PODS].ctx;
+	const bool is_restarting =
+		!unready->has_old_pod &&
+		str_equal(text_at(json_object_get(summary, "daemons"), "result"),
+			RESULT_IN_PROGRESS);
 
 	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items) {
 		json_t *rollout = judge_rollout(config,

@@ -225,6 +225,7 @@ def test_status_names_the_pods_that_multus_has_left(played, cluster, namespace):
     make_pod("moved", limits={"driver.example.com/lan.multus": "1"})
     make_pod("on-host", hostNetwork=True)
     make_pod("empty", annotation="")
+    make_pod("empty-list", annotation="[]")
     played.join("a")
     played.configure(LAN)
     played.operator.start("operatord", "--multus-pods", "--without-multus")

@@ -68,7 +68,7 @@ bool damper_flaps(const struct damper *d)
 
 const char *damper_carrier_text(const struct damper *d)
 {
-	return damper_flaps(d) ? "has lost its carrier repeatedly; the fault ends when the carrier has stayed for up to a minute"
+	return damper_flaps(d) ? "has lost its carrier repeatedly, and may lack it now; this fault ends within a minute once the carrier is stable"
 			       : "has no carrier";
 }
 
