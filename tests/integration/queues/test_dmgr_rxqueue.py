@@ -149,7 +149,7 @@ def test_port_that_flaps_is_one_fault(node, host):
     flaps = "".join(f"link set nic0-peer {state}\n" for _ in range(500) for state in ("down", "up"))
     subprocess.run([*node.host.inside(), "ip", "-batch", "-"], input=flaps, text=True, check=True)
     wait_for(faults, what="the fault")
-    assert faults() == ["port nic0 has no carrier"]
+    assert [fault.partition(",")[0] for fault in faults()] == ["port nic0 has lost its carrier repeatedly"]
     assert node.status()["revision"] - before <= 3  # the carrier, the fault, and its taint
 
 
