@@ -63,6 +63,7 @@ spec:
             - statd
           args:
             - --node-name=$(NODE_NAME)
+            - --status-delay=5000 # when many pods start at once, a sandbox comes seconds after its prepare
           env:
             - name: NODE_NAME
               valueFrom:

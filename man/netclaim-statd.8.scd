@@ -138,7 +138,7 @@ statd can run in a runtime directory.
 
 	The pod usually gets its interface and addresses a moment after the prepare, and the delay lets statd
 	report both in one write. statd waits just as long after a sandbox has ended, because the claim is
-	usually unprepared a moment later. With 0, statd writes each change separately.
+	usually unprepared a moment later. With 0, statd writes each change separately. The DaemonSet sets 5000.
 
 *--withdraw-after*=_SECONDS_
 	How long draplugind or nrihookd may be missing before statd withdraws devices from the scheduler. The

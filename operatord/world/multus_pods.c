@@ -59,7 +59,7 @@ static bool is_left(const json_t *pod)
 		json_is_true(json_at(pod, "spec", "hostNetwork")))
 		return false;
 	names_network = selections_parse(text_at(annotations, key),
-				text_at(metadata, "namespace"), &entries, &invalid) < 0 ||
+				text_at(metadata, "namespace"), &entries, &invalid) == 0 &&
 			entries.n > 0;
 	selections_fini(&entries);
 	return names_network;

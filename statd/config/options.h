@@ -9,8 +9,8 @@
 #define PREPARE_WAIT_S	   30
 #define PREPARE_WAIT_MAX_S 35
 
-/* The kubelet makes the sandbox right after the preparation, but needs seconds for that if many pods start at once. */
-#define STATUS_ATTACH_MS     5000
+/* The kubelet makes the sandbox right after the preparation. */
+#define STATUS_ATTACH_MS     1000
 #define STATUS_ATTACH_MAX_MS 60000
 
 /* As the kubelet's own delay before it deletes the slices of a driver. */

@@ -147,7 +147,7 @@ def test_values():
     assert found.keys() == {"statd", "draplugind", "nrihookd", "netnsd", "dmgr-sriov", "dmgr-rxqueue", "dmgr-macvlan", "ipam-cni", "ipam-dhcp",
                             "netnsd-dhcp"}
     assert {container["image"] for container in found.values()} == {"example.com/netclaim:2.0.1"}
-    assert found["statd"]["args"] == ["--node-name=$(NODE_NAME)", "--log-level=debug"]
+    assert found["statd"]["args"] == ["--node-name=$(NODE_NAME)", "--status-delay=5000", "--log-level=debug"]
     assert found["netnsd"]["args"][-1] == "--log-level=warn"
     assert found["netnsd"]["resources"] == {"limits": {"memory": "99Mi"}}
     pod = objects["DaemonSet", "netclaim"]["spec"]["template"]["spec"]
