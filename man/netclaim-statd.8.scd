@@ -134,7 +134,7 @@ statd can run in a runtime directory.
 
 *--status-delay*=_MILLISECONDS_
 	How long a claim's status waits for the pod's sandbox, so that one write has both. The range is 0 to
-	60000. The default is 5000.
+	60000. The default is 1000.
 
 	The pod usually gets its interface and addresses a moment after the prepare, and the delay lets statd
 	report both in one write. statd waits just as long after a sandbox has ended, because the claim is

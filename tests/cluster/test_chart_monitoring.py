@@ -125,7 +125,7 @@ def test_values(helm):
 )
 def test_extra_args_stay(helm, given, added, upstream):
     found = rendered(helm, ALL | {"extraArgs": {"statd": [given]}})
-    assert options_of(found[STATD])[1:] == [given, *added]
+    assert options_of(found[STATD])[2:] == [given, *added]
     assert f"--upstream=http://{upstream}/" in options_of(found[PROXY])
 
 
@@ -145,7 +145,7 @@ def test_with_the_defaults_of_a_release(helm, version, tmp_path):
     shutil.copy(releases.released(version).source / "k8s/values.yaml", chart)
     assert PROXY not in rendered(helm, {}, chart)
     found, expected = rendered(helm, ALL, chart), rendered(helm, ALL)
-    assert PROXY in found and options_of(found[STATD])[1:] == [LOOPBACK]
+    assert PROXY in found and options_of(found[STATD])[2:] == [LOOPBACK]
     for key in expected.keys() - rendered(helm, {}).keys():
         assert found[key] == expected[key]
 
