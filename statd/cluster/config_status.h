@@ -19,7 +19,7 @@ struct config_status {
 	uv_timer_t timer;
 	struct kube_call *call; /* the running write */
 	unsigned attempts;      /* number of consecutive failures */
-	bool is_backing_off;    /* the timer runs for the next try, which no change may hasten */
+	bool is_backing_off;    /* a write has failed, and changes wait for its retry */
 	uint64_t freed_until_ms; /* freed addresses are reported then; 0: there are none */
 	uint64_t since_ms;      /* now_ms() when it was first found to be not applied; 0: it is */
 	int64_t no_status;      /* epoch of the object at which the API server had no status for it */

@@ -115,7 +115,7 @@ def test_way_over_and_back(cluster, follow):
         lambda: "it lacks an interface" in problem_of("left"), SECONDS, lambda: problem_of("left")
     )
     assert "default/left: AttachFailed" in summary()
-    # As for a pod that has its interface from Multus, no Event now tells of the pod.
+    # A pod that has its interface from Multus has no Event, and must be listed too.
     cluster.kubectl("delete", "events", "--field-selector=involvedObject.name=left")
     wait_for(lambda: "default/left: left by Multus" in summary(), SECONDS, summary)
     assert "1 with a problem" in summary()

@@ -33,7 +33,7 @@ bool damper_event(struct damper *d, bool is_good, uint64_t now);
 bool damper_look(struct damper *d, bool is_good, uint64_t now);
 /* Whether the fault comes and goes, and does not just last. */
 bool damper_flaps(const struct damper *d);
-/* What a fault of a carrier says after the link's name. It is true as long as the fault lasts, also while the carrier is back. */
+/* The message of a carrier's fault, after the link's name. After flapping, the fault lasts up to a minute longer than its cause. */
 const char *damper_carrier_text(const struct damper *d);
 /* Whether nothing has been wrong for so long that a zeroed damper would do the same. */
 bool damper_is_over(const struct damper *d, uint64_t now);
