@@ -4,6 +4,7 @@
 /*
  * Common to the two links that the manager creates on the host: host_link.h and vlan_link.h. Both
  * must have no IPv6 address, and both have the flag NOARP only when they are completely set up.
+ * A VLAN interface below ipvlans never has that flag.
  */
 
 #include "common/netdev/netlink/nl.h"

@@ -10,7 +10,8 @@
  * ARP, IPv4 and IPv6 drop. macvlan decides that anew for each frame that it takes
  * (macvlan_handle_frame(), drivers/net/macvlan.c), and ipvlan for multicast
  * (ipvlan_process_multicast(), drivers/net/ipvlan/ipvlan_core.c). What ipvlan leaves of unicast meets
- * a link without ARP and with a reverse path filter.
+ * a link that answers no ARP request and has a reverse path filter. It still takes ARP replies, because
+ * the answers to the ipvlans' probes arrive there (link_ask.c).
  *
  * A packet socket still receives such frames, and the node's network manager may run a DHCP client on
  * the link. A second filter therefore drops what the node itself sends there.
@@ -187,20 +188,33 @@ static int keep_mac(
 	return type == CHILD_IPVLAN ? 0 : nl_link_set_mac(host, link->ifindex, link->mac, err);
 }
 
-/* NOARP is set last, and shows that the settings before it are made. The link goes down and up with its parent. */
+/* Below macvlans, NOARP is set last and shows that the settings before it are made. Below ipvlans, NOARP would drop the ARP
+ * replies. Making a setting again would cause a report of the link, and so another inventory. */
+static bool has_settings(const struct link_info *link, enum child_type type)
+{
+	if (link->flags & IFF_NOARP)
+		return type != CHILD_IPVLAN;
+	return type == CHILD_IPVLAN && link->filters_ipv4 &&
+	       (link->addr_gen_mode < 0 || link->addr_gen_mode == IN6_ADDR_GEN_MODE_NONE);
+}
+
+/* The link goes down and up with its parent. */
 static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 	struct link_info *link, enum child_type type, struct err *err)
 {
+	const unsigned no_arp = type == CHILD_IPVLAN ? 0 : IFF_NOARP;
+
 	if (set_filters(host, link, type, err) < 0 ||
 		own_link_raise_mtu(host, parent, link, err) < 0)
 		return -1;
-	if (!(link->flags & IFF_NOARP) &&
+	if (!has_settings(link, type) &&
 		((link->addr_gen_mode >= 0 && nl_link_set_addr_gen_mode(host, link->ifindex,
 						      IN6_ADDR_GEN_MODE_NONE, err) < 0) ||
-			nl_filter_reverse_path(host, link->ifindex, err) < 0 ||
+			nl_filter_ipv4(host, link->ifindex, err) < 0 ||
 			keep_mac(host, link, type, err) < 0 ||
 			nl_link_set_flags(host, link->ifindex,
-				(link->flags & LINK_FLAGS) | IFF_NOARP, err) < 0))
+				(link->flags & LINK_FLAGS & ~(unsigned)IFF_NOARP) | no_arp,
+				err) < 0))
 		return -1;
 	return link->up || !parent->up ? 0 : nl_link_set_up(host, link->ifindex, true, err);
 }

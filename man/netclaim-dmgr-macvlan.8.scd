@@ -236,9 +236,7 @@ is not offered while the node uses that VLAN. Prefer such an entry to the parame
 The scheduler does not read parameters, so it may choose a node where the VLAN is in use, and the pod
 then does not start.
 
-The list _vlans_ in a pool's limits also applies to the VLAN of an entry. Before an ipvlan child in
-a VLAN gets an IP address, netclaim probes for an address conflict only if the node has an address
-in that subnet.
+The list _vlans_ in a pool's limits also applies to the VLAN of an entry.
 
 # BRIDGES
 

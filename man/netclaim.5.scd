@@ -925,8 +925,8 @@ _not set_
 _true_
 	All addresses are probed. Outside the node's subnets, the pod's device sends the probe
 	itself, in its VLAN. Its link then goes up and down once before the pod gets it, and other pods wait while the
-	kernel does that. For an ipvlan the parent sends the probe instead, from an address of the node.
-	An ipvlan with _vlan_ is therefore probed only in the node's subnets.
+	kernel does that. An ipvlan in mode _l3_ or _l3s_ has no ARP, so the interface below it sends the probe, from an
+	address of the node.
 
 _false_
 	No address is probed.

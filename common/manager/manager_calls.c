@@ -292,7 +292,7 @@ static int serve_ask_alone(struct manager *m, const void *request, int *fds, voi
 {
 	cleanup_nl struct nl alone = {0};
 
-	return open_pod(m, fds[0], &alone, err) < 0 ? -1 : link_ask_alone(&alone, request, result, err);
+	return open_pod(m, fds[0], &alone, err) < 0 ? -1 : link_ask_alone(&alone, &m->host->nl, m->host->netns_fd, request, result, err);
 }
 
 /* --- moving ------------------------------------------------------------------------------- */

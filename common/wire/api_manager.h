@@ -223,7 +223,7 @@ struct device_ask {
 	struct strlist addresses;
 	struct rec_bool is_first;       /* what the kernel remembers does not count */
 	struct rec_bool is_last;        /* nothing more is sent */
-	struct rec_bool reads_children; /* device.ask: link_ask_children() */
+	struct rec_bool reads_children; /* see link_ask_children() */
 	struct device_alloc *
 		allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
 	const char *if_name; /* device.solicit: the link that asks */

@@ -279,7 +279,10 @@ static void call_ask(struct goal *g, struct allocation *a, enum api_method metho
 	struct device_ask request, const int *fds)
 {
 	const bool is_first = a->search.round == 0, is_last = a->search.round == N_ROUNDS - 1;
+	const bool reads_children =
+		a->search.round == 1 && !a->search.doubt; /* once, while the hosts answer */
 
+	request.reads_children = (struct rec_bool){reads_children, reads_children};
 	request.is_first = (struct rec_bool){is_first, is_first};
 	request.is_last = (struct rec_bool){is_last, is_last};
 	if (a->search.doubt)
@@ -297,11 +300,8 @@ void step_ask(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
 	struct device_alloc alloc = row_alloc(row);
-	const bool reads_children =
-		a->search.round == 1 && !a->search.doubt; /* once, while the hosts answer */
 	const struct device_ask request = {
-		.allocation = pool && pool->conflict_detection.v ? &alloc : NULL,
-		.reads_children = {reads_children, reads_children}};
+		.allocation = pool && pool->conflict_detection.v ? &alloc : NULL};
 
 	call_ask(g, a, API_DEVICE_ASK, request, NULL);
 }

@@ -297,8 +297,8 @@ static void learn_lease(
 }
 
 /* Returns the step that probes a newly leased address, or 0. Usually the link sends the probe itself (STEP_ASK_ALONE).
- * The node sends it (STEP_ASK) for an ipvlan, whose answer would go to the parent, and for a link that is in its pod
- * already, whose probe would have the pod's cluster address as its source.
+ * The node sends it (STEP_ASK) for a link that is in its pod already, whose probe would have the pod's cluster
+ * address as its source.
  *
  * The server may have reserved a next hop of the node for a pod that is the router. If a host answers for it,
  * the next try refuses it. */
@@ -312,7 +312,7 @@ static uint64_t probe_of_lease(const struct goal *g, const struct allocation *a)
 	if (!pool || (pool->conflict_detection.set && !pool->conflict_detection.v) ||
 		!manager_can(g, a, ABILITY_SURVEY))
 		return 0;
-	if (a->aim == AIM_PREPARED && !row->prepared->shares_mac.v)
+	if (a->aim == AIM_PREPARED)
 		return DUE(STEP_ASK_ALONE);
 	return DUE_IF(!pool->address_space, STEP_ASK);
 }

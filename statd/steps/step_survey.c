@@ -179,7 +179,7 @@ static void choose_questions(
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
-	bool has_far = false, asks_alone;
+	bool has_far = false;
 	struct err err;
 
 	for (size_t i = 0; i < count_addresses(g, a); i++) {
@@ -200,12 +200,8 @@ static void choose_questions(
 		/* in another address space, the node's subnet may be that of another network */
 		has_far |= !is_near || (pool && pool->address_space);
 	}
-	/* The answer to a child that shares its MAC address would go to the parent. Before its setup
-	 * the device shows only the type that the configuration gives it. */
-	asks_alone = has_far && !row->prepared->shares_mac.v &&
-		     config_interface_type(row->config) != INTERFACE_IPVLAN;
-	a->due |= asks_alone ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
-			     : DUE_IF(a->search.asked, STEP_ASK);
+	a->due |= has_far ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
+			  : DUE_IF(a->search.asked, STEP_ASK);
 }
 
 static void on_surveyed(struct goal *g, struct allocation *a, const struct err *err,

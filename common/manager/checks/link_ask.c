@@ -7,6 +7,9 @@
  *
  * On the host the sender is the node's own address. In a namespace without addresses it is 0.0.0.0,
  * which makes the request a probe of RFC 5227. The address in question is never announced.
+ *
+ * The answer to such a probe names no IP address of its receiver, so for an ipvlan it goes to the
+ * parent. The parent therefore gets an empty entry before the probe, which the kernel fills from the answer.
  */
 #include "common/manager/checks/link_ask.h"
 
@@ -176,6 +179,29 @@ void link_ask_children(struct nl *host, int host_netns_fd, int parent, const cha
 		(void)nl_far_child_search(host, host_netns_fd, &search, &ignored);
 }
 
+int link_ask_listen_on_parent(struct nl *host, const struct link_info *ipvlan,
+	const struct device_ask *ask, const char *address, struct strmap *answers,
+	struct err *err)
+{
+	const struct link_neighbor own = {.address = ip_prefix_from(address)};
+	const int parent = (int)ipvlan->far_lower;
+	struct neighbor_entry entry;
+	bool is_answered;
+
+	if (nl_neighbor_get(host, parent, &own.address, &entry, err) < 0)
+		return -1;
+	is_answered = *entry.mac && (entry.is_static || !ask->is_first.v) &&
+		      strcasecmp(entry.mac, ipvlan->mac) != 0;
+	if (is_answered)
+		strmap_set(answers, address, entry.mac);
+	/* an answer stays in the table, so that the later rounds report it again */
+	if (entry.is_static || (is_answered && !ask->is_last.v))
+		return 0;
+	if (entry.exists && nl_neighbor_remove(host, parent, &own, err) < 0)
+		return -1;
+	return ask->is_last.v ? 0 : nl_neighbor_expect(host, parent, &own.address, err);
+}
+
 /* --- alone -------------------------------------------------------------------------------- */
 
 /* A solicitation needs a link-local address, and that of the kernel is tentative for a second. This
@@ -196,10 +222,40 @@ static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 	return nl_address_add(nl, ifindex, &a, err);
 }
 
-int link_ask_alone(struct nl *nl, const struct device_ask *ask, struct device_ask_result *ret,
+static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
+	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
+	if (!has_neighbors(link))
+		return 0;
+	if (ask->is_first.v && is_ipv6(address) && add_link_local(nl, link->ifindex, err) < 0)
+		return -1;
+	return ask_by(nl, link, ask, address, to, err);
+}
+
+/* In the modes of layer 3 an ipvlan has no neighbors, so its parent asks, from an address of the node. */
+static int ask_by_ipvlan(struct nl *nl, struct nl *host, const struct link_info *link,
+	const struct device_ask *ask, const char *address, struct device_ask_result *to,
+	struct err *err)
+{
+	cleanup_link_info struct link_info parent = {0};
+
+	if (has_neighbors(link)) {
+		if (!is_ipv6(address) && link_ask_listen_on_parent(host, link, ask, address,
+						 &to->answers, err) < 0)
+			return -1;
+		return ask_by_lone_link(nl, link, ask, address, to, err);
+	}
+	if (nl_link_get_by_index(host, (int)link->far_lower, &parent, err) < 0)
+		return -1;
+	return has_neighbors(&parent) ? ask_by(host, &parent, ask, address, to, err) : 0;
+}
+
+int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
+	const struct device_ask *ask, struct device_ask_result *ret, struct err *err)
+{
 	cleanup_link_info struct link_info link = {0};
+	bool is_ipvlan;
 
 	if (!ask->if_name)
 		return err_set(err, ERR_INVALID, "ifName: is missing");
@@ -207,13 +263,17 @@ int link_ask_alone(struct nl *nl, const struct device_ask *ask, struct device_as
 	if (nl_link_get(nl, ask->if_name, &link, err) < 0 ||
 		(ask->is_first.v && nl_link_set_up(nl, LOOPBACK_INDEX, true, err) < 0))
 		return -1;
-	for (size_t i = 0; i < ask->addresses.n && has_neighbors(&link); i++) {
+	is_ipvlan = str_equal(link.kind, "ipvlan") && link.far_lower;
+	for (size_t i = 0; i < ask->addresses.n; i++) {
 		const char *address = ask->addresses.v[i];
 
-		if ((ask->is_first.v && is_ipv6(address) &&
-			    add_link_local(nl, link.ifindex, err) < 0) ||
-			ask_by(nl, &link, ask, address, ret, err) < 0)
+		if ((is_ipvlan ? ask_by_ipvlan(nl, host, &link, ask, address, ret, err)
+			       : ask_by_lone_link(nl, &link, ask, address, ret, err)) < 0)
 			return err_wrap(err, "asking for %s", address);
+		/* other ipvlans answer with this link's own MAC address, so their addresses are read from the kernel */
+		if (is_ipvlan && ask->reads_children.v)
+			link_ask_children(host, host_netns_fd, (int)link.far_lower, address,
+				&ret->answers);
 	}
 	return 0;
 }

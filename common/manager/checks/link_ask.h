@@ -21,6 +21,11 @@ bool link_ask_is_possible_on_host(
  * that other programs have put into namespaces, and adds the one that has it to the answers. */
 void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
 	struct strmap *answers);
-/* Asks by the link ask->if_name, which is up, has no address and is alone in its namespace. */
-int link_ask_alone(struct nl *nl, const struct device_ask *ask, struct device_ask_result *ret,
+/* For an ipvlan that is about to send an ARP probe, whose answer goes to the parent. Adds the answer to an earlier round, and
+ * has the parent listen until the next one. */
+int link_ask_listen_on_parent(struct nl *host, const struct link_info *ipvlan,
+	const struct device_ask *ask, const char *address, struct strmap *answers,
 	struct err *err);
+/* Asks by the link ask->if_name, which is up, has no address and is alone in the namespace of nl. */
+int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
+	const struct device_ask *ask, struct device_ask_result *ret, struct err *err);

@@ -146,27 +146,6 @@ static int ask_router(const struct link_inspection *k, const struct link_info *l
 
 /* --- other hosts with the same address ---------------------------------------------------- */
 
-/* The answer to an ARP probe names no IP address of its receiver, so for an ipvlan it goes to the parent. The parent gets
- * an empty neighbor entry before the probe, which the kernel fills from the answer. */
-static int listen_on_parent(const struct link_inspection *k, const struct link_info *link,
-	const char *address, struct strmap *answers, struct err *err)
-{
-	const struct link_neighbor own = {.address = ip_prefix_from(address)};
-	const int parent = (int)link->far_lower;
-	struct neighbor_entry entry;
-
-	if (nl_neighbor_get(k->host, parent, &own.address, &entry, err) < 0)
-		return -1;
-	if (entry.is_static)
-		return 0;
-	if (k->request->round.v > 0 && *entry.mac && strcasecmp(entry.mac, link->mac) != 0)
-		strmap_set(answers, address, entry.mac);
-	if (nl_neighbor_remove(k->host, parent, &own, err) < 0)
-		return -1;
-	return k->request->round.v > 0 ? 0
-				       : nl_neighbor_expect(k->host, parent, &own.address, err);
-}
-
 /* The node asks in its own subnets, and the link's own answer does not count. The link itself asks by netns.probe. An ipvlan
  * has the MAC address of its siblings, so their answers cannot be told from its own. */
 static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
@@ -189,7 +168,8 @@ static int ask_for_rivals(const struct link_inspection *k, const struct link_inf
 		if (link_ask_is_possible_on_host(k->host, k->node, address))
 			strlist_add(&ask.addresses, address);
 		else if (is_ipvlan && !rec_ip_is_v6(option->address) && rc == 0)
-			rc = listen_on_parent(k, link, address, &to->rivals, err);
+			rc = link_ask_listen_on_parent(
+				k->host, link, &ask, address, &to->rivals, err);
 		to->is_asked_by_node.v &= strlist_has(&ask.addresses, address);
 		if (!is_first && link->far_lower && (is_ipvlan || k->request->description))
 			link_ask_children(k->host, k->host_netns_fd, (int)link->far_lower,

@@ -102,15 +102,16 @@ int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *progr
 	return 0;
 }
 
-int nl_filter_reverse_path(struct nl *nl, int ifindex, struct err *err)
+int nl_filter_ipv4(struct nl *nl, int ifindex, struct err *err)
 {
 	struct nl_msg *msg = nl_change(ifindex);
 	struct nlattr *spec = nl_nest(msg, IFLA_AF_SPEC), *inet = nl_nest(msg, AF_INET),
 		      *settings = nl_nest(msg, IFLA_INET_CONF);
 
 	nl_put_u32(msg, IPV4_DEVCONF_RP_FILTER, 1);
+	nl_put_u32(msg, IPV4_DEVCONF_ARP_IGNORE, ARP_IGNORE_ALL);
 	(void)nla_nest_end(msg, settings);
 	(void)nla_nest_end(msg, inet);
 	(void)nla_nest_end(msg, spec);
-	return NL_APPLY(nl, msg, err, "setting rp_filter of link %d", ifindex);
+	return NL_APPLY(nl, msg, err, "setting rp_filter and arp_ignore of link %d", ifindex);
 }

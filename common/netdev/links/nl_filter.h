@@ -18,5 +18,6 @@ int nl_filter_sent(struct nl *nl, int ifindex, const struct sock_filter *program
  * protocols drop them. For others it returns 0. Can be repeated. The kernel also needs act_skbedit. */
 int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *program, uint16_t n,
 	struct err *err);
-/* Turns on the reverse path filter of IPv4, with which a link without an address receives nothing. */
-int nl_filter_reverse_path(struct nl *nl, int ifindex, struct err *err);
+/* Turns on the reverse path filter of IPv4, with which a link without an address receives no IPv4 packet, and has the link
+ * answer no ARP request. */
+int nl_filter_ipv4(struct nl *nl, int ifindex, struct err *err);

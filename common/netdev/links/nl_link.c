@@ -9,6 +9,7 @@
 #include <assert.h>
 #include <linux/if_bridge.h>
 #include <linux/if_link.h>
+#include <linux/ip.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 #include <netlink/errno.h>
@@ -174,6 +175,16 @@ static int read_addr_gen_mode(const struct nlattr *spec)
 	return mode && nla_len(mode) >= 1 ? nla_get_u8(mode) : -1;
 }
 
+/* The kernel reports these settings as an array, which begins with the number 1. */
+static bool read_filters_ipv4(const struct nlattr *spec)
+{
+	const struct nlattr *settings = nl_find_in(nl_find_in(spec, AF_INET), IFLA_INET_CONF);
+	uint32_t values[IPV4_DEVCONF_ARP_IGNORE] = {0};
+
+	(void)nla_memcpy(values, settings, sizeof(values));
+	return values[IPV4_DEVCONF_RP_FILTER - 1] && values[IPV4_DEVCONF_ARP_IGNORE - 1] == ARP_IGNORE_ALL;
+}
+
 static int read_link(struct nl_msg *msg, struct link_info *ret)
 {
 	struct nlattr *attrs[ATTR_MAX + 1];
@@ -211,6 +222,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	read_switch_id(ret->switch_id, attrs[IFLA_PHYS_SWITCH_ID]);
 	copy_text(ret->port_name, sizeof(ret->port_name), attrs[IFLA_PHYS_PORT_NAME]);
 	ret->addr_gen_mode = read_addr_gen_mode(attrs[IFLA_AF_SPEC]);
+	ret->filters_ipv4 = read_filters_ipv4(attrs[IFLA_AF_SPEC]);
 	nl_read_altnames(&ret->altnames, attrs[IFLA_PROP_LIST]);
 	return 0;
 }

@@ -76,6 +76,7 @@ struct link_info {
 	uint32_t max_mtu;  /* 0: unknown */
 	unsigned flags;    /* IFF_* */
 	bool up;           /* administratively */
+	bool filters_ipv4; /* it has the settings of nl_filter_ipv4() */
 	uint32_t xdp[LINK_XDP_MAX]; /* IDs of its programs; 0: none */
 	int addr_gen_mode; /* IN6_ADDR_GEN_MODE_* (linux/if_link.h); -1: no IPv6 */
 	uint32_t master;    /* index of the bridge, bond or VRF that it is a port of; 0: none */

@@ -117,3 +117,5 @@ struct nl_xdp_mode {
 	uint32_t flag;
 };
 extern const struct nl_xdp_mode nl_xdp_modes[LINK_XDP_MAX];
+
+#define ARP_IGNORE_ALL 8 /* the value of arp_ignore with which a link answers no request */

@@ -177,8 +177,6 @@ def test_other_static_conflicts_are_reported(node, world):
 def test_address_of_another_host_is_skipped(node, world, kind, is_near):
     """Outside the node's subnets the pool must ask for it."""
     v4, v6 = ("192.0.2.", "2001:db8:1::") if is_near else ("172.20.0.", "fd00:20::")
-    if not is_near and kind == "ipvlan":  # its parent asks, with the node's address
-        world.host.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=2")
     for last in 50, 51:
         world.host.ip(f"address add {v4}{last}/24 dev {UPLINK}")
     world.host.ip(f"address add {v6}50/64 dev {UPLINK} nodad")

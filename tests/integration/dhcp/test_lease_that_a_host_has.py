@@ -37,6 +37,18 @@ def test_host_keeps_an_address_that_the_server_leases_too(node, world, kind):
 
 
 @pytest.mark.slow
+@pytest.mark.in_vm
+def test_ipvlan_declines_where_the_node_has_no_address(node, world):
+    world.cable("second", LAN)
+    configure(world.node, f"address flush dev {UPLINK}", "link set second up", "link show second")
+    node.serve("--dhcp-sequential-ip", addresses=FROM_THE_HOST_ON)
+    node.start_networks(DHCP | {"type": "ipvlan", "parent": "second"})
+    with pod_named(node, "sensor") as use:
+        (address,) = addresses_of(use.pod)
+        assert address != HOST[0]
+
+
+@pytest.mark.slow
 def test_host_has_taken_the_address_before_the_next_sandbox(node, world):
     server = node.serve()
     node.start_networks(DHCP)

@@ -15,6 +15,7 @@ from world import NODE, PEER, WIRE, configure, reaches
 pytestmark = [pytest.mark.needs_root, pytest.mark.in_vm]
 
 IN_VLAN = "10.9.0.1"  # the peer
+ETH_P_ARP = 0x806
 TYPES = ["macvlan", "ipvlan"]
 
 
@@ -68,16 +69,33 @@ def test_pods_share_a_vlan(node, world, kind):
     wait_for(lambda: not vlan_links(world), 10, "the end of the VLAN interface")
 
 
-@pytest.mark.parametrize("mtus", [[9000], [1000, 1500]], ids=str)
-def test_running_pod_follows_the_parents_mtu(node, world, mtus):
+@pytest.mark.parametrize(
+    ("kind", "mtus"),
+    [("macvlan", [9000]), ("macvlan", [1000, 1500]), ("ipvlan", [1000, 1500])],
+    ids=str,
+)
+def test_running_pod_follows_the_parents_mtu(node, world, kind, mtus):
     """An MTU below 1280 resets the IPv6 settings that keep the VLAN interface without address."""
-    node.start_groups({"vlan": 7})
+    node.start_groups({"vlan": 7, "type": kind})
     with node.use("net-0", at(2)) as use:
         (name,) = vlan_links(world)
         configure(world.node, *(f"link set {PARENT} mtu {mtu}" for mtu in mtus))
         wait_for(lambda: link_in(use.pod)["mtu"] == mtus[-1], 5, "the parent's MTU")
         wait_reached(node, use)
         assert "inet" not in world.node.ip(f"address show dev {name}")
+
+
+def test_interface_below_ipvlans_is_set_up_once(node, world):
+    """Release 0.5.0 has left it with NOARP. Each report of the link causes an inventory."""
+    node.start_groups({"vlan": 7, "type": "ipvlan"})
+    with node.use("net-0", at(2)):
+        (name,) = vlan_links(world)
+        world.node.ip(f"link set {name} arp off")
+        node.restart("dmgr-macvlan")
+        wait_for(lambda: "NOARP" not in link_in(world.node, name)["flags"], 10, "ARP")
+        world.node.run("sysctl", "-w", f"net/ipv4/conf/{name}/rp_filter=2")
+        with node.use("net-1", at(3)):
+            assert world.node.run("sysctl", "-n", f"net/ipv4/conf/{name}/rp_filter").strip() == "2"
 
 
 def test_interface_outlasts_its_entry_and_ends_with_its_child(node, world):
@@ -120,6 +138,28 @@ def test_node_stays_out_of_the_vlan(node, world, kind):
         world.peer.ip(f"route add {NODE[0]} dev v7")
         assert not reaches(world.peer, NODE[0])
         assert "lladdr" not in world.peer.ip(f"neigh show {NODE[0]} dev v7")
+
+
+def probe_by_unicast(world, raw, mac, address):
+    """An ARP probe (RFC 5227) has no sender address, so no reverse path filter drops it."""
+    own = bytes.fromhex(link_in(world.peer, "v7")["address"].replace(":", ""))
+    body = struct.pack("!HHBBH6s10x4s", 1, 0x800, 6, 4, 1, own, socket.inet_aton(address))
+    raw.sendto(body, ("v7", ETH_P_ARP, 0, 0, bytes.fromhex(mac.replace(":", ""))))
+
+
+def test_node_answers_no_probe_that_is_sent_to_an_ipvlan(node, world):
+    """The pod's answer to the second probe shows that the node has had the first."""
+    node.start_groups({"vlan": 7, "type": "ipvlan"})
+    with (
+        node.use("net-0", at(2)) as use,
+        world.peer.entered(),
+        socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM) as raw,
+    ):
+        raw.bind(("v7", ETH_P_ARP))
+        raw.settimeout(10)
+        for address in NODE[0], "10.9.0.2":
+            probe_by_unicast(world, raw, link_in(use.pod)["address"], address)
+        assert socket.inet_ntoa(raw.recv(100)[14:18]) == "10.9.0.2"
 
 
 @pytest.mark.second_tier("children in VLANs")
