@@ -165,6 +165,14 @@ def test_two_faults_are_both_named(node, world):
         assert f"lacks the route '10.9.0.0/16 via {ROUTER[0]} dev net1'" in route
 
 
+def test_flags_that_the_pod_has_changed(node):
+    interface = {"promiscuous": True, "allMulticast": False}
+    with web(node, NETWORK | {"parameters": {"interface": interface}}) as use:
+        use.pod.ip("link set net1 promisc off allmulticast on")
+        found = node.statctl("diagnose", "web")
+        assert "has promisc off" in found and "has allmulticast on" in found
+
+
 def test_route_that_was_added_again_by_hand_is_no_difference(node):
     with web(node) as use:
         use.pod.ip(f"route delete {LAN_SUBNETS[0]}")
