@@ -169,10 +169,9 @@ static bool blame_host_access(const struct diagnosis *d)
 
 	if (!d->found.is_node.v && !d->found.is_local_pod.v)
 		return false;
-	if (no_access)
-		report_bad(d->report, "route",
-			"remove the cause that is named above, or call the pod's cluster address",
-			"the node has no route to the pod: %s", no_access);
+	if (no_access) /* check_problems() gives the cure */
+		report_bad(d->report, "route", NULL, "the node has no route to the pod: %s",
+			no_access);
 	else if (is_hidden_from_node(d))
 		report_bad(d->report, "route",
 			"set hostAccess: true in a macvlan network, or call the pod's cluster address",

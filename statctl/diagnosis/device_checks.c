@@ -453,7 +453,11 @@ static void check_problems(const struct diagnosis *d)
 			report_bad(d->report, "problem",
 				"do what that message advises. netclaim updates the pod by itself as soon as the cause is gone",
 				"%s", problem_text(d->row, *kind));
-	if (note)
+	if (note && d->row->lacks_host_route.v)
+		report_bad(d->report, "problem",
+			"remove the cause that is named above, or remove hostAccess and call the pod's cluster address",
+			"the node has no route to the pod: %s", note);
+	else if (note)
 		strlist_printf(
 			&d->report->hints, "Note for %s: %s.", d->row->device_name, note);
 }

@@ -175,7 +175,7 @@ def test_mtu_that_is_too_small_for_ipv6(node, world):
 
 def test_host_access_that_the_pod_did_not_get(node):
     with web(node, ON_WIRE | {"hostAccess": True}):
-        assert cause(node) is None
+        assert "parent second has no address in a subnet" in cause(node)
         assert "parent second has no address in a subnet" in cause(node, "from", NODE[0])
 
 
