@@ -302,7 +302,8 @@ _AttachWaiting_ (Normal)
 	An attach takes more than 2 seconds. The Event says what statd is waiting for.
 
 _AttachedLate_ (Warning)
-	The pod has got its device, but its containers ran without the device for a while.
+	The pod has got its device only after its sandbox was created, so containers may have run without the
+	device for a while.
 
 _DeviceImpaired_ (Warning)
 	The pod has its device, but a feature that the device had is missing.

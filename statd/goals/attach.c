@@ -215,7 +215,7 @@ static void answer(struct attach *at, bool was_late)
 			"devices attached");
 	if (has_moved && was_late)
 		send_event(at, EVENT_ATTACHED_LATE,
-			"containers of this pod were running before its device was attached");
+			"the pod's sandbox has existed without its device, so containers may have run without it; the device is attached now");
 }
 
 static void end(struct goal *g)

@@ -21,7 +21,7 @@ enum event_reason {
 	EVENT_PARAMETER_IGNORED,
 	/* netclaim cannot move a device into the pod. The Event has the cause. */
 	EVENT_ATTACH_FAILED,
-	/* The pod has got its device, but its containers ran without the device for a while. */
+	/* The pod has got its device only after its sandbox was created, so containers may have run without the device for a while. */
 	EVENT_ATTACHED_LATE,
 	/* The pod has started, but its device lacks something, such as a carrier or a setting. */
 	EVENT_ATTACH_INCOMPLETE,
