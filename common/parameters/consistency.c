@@ -160,7 +160,7 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 		relation = relation_to(c, &r->gateway->prefix);
 		if (relation.has_family && !relation.is_reached)
 			return err_field(err,
-				"parameters.routes[%zu].gateway: %s is in no subnet of interface.addresses: correct it, or set onLink",
+				"parameters.routes[%zu].gateway: %s is in no subnet of the interface: correct it, or set onLink",
 				at, r->gateway->text);
 	}
 	return 0;

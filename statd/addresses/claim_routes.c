@@ -42,6 +42,17 @@ bool routes_fit_source(const struct address_source *source, const struct device_
 	return false;
 }
 
+bool config_has_former_subnet(
+	const struct address_pool *pool, const struct device_config *config)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (config_origin(config, option->address) == ORIGIN_RANGE &&
+			!is_in_pool(pool, config, option->address))
+			return true;
+	return false;
+}
+
 /* Whether the pool's routes of this family are for other addresses than the link has. */
 static bool is_outside_pool(
 	const struct address_pool *pool, const struct device_config *config, bool v6)

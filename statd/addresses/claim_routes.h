@@ -40,3 +40,7 @@ bool config_ignores_gateway(const struct device_config *config, const char *gate
  * source: of the device's addresses, for the message. */
 int config_check_routers(
 	const struct device_config *config, const char *source, struct err *err);
+
+/* Whether the device has an address of a range whose subnet the pool no longer has. It then keeps its routes of that family. */
+bool config_has_former_subnet(
+	const struct address_pool *pool, const struct device_config *config);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "statd/addresses/claim_routes.h"
 #include "statd/allocations/addresses.h"
 
 static void on_retry(struct retry *retry)
@@ -197,12 +198,29 @@ void advise_on_parameter(const struct goal *g, const struct allocation *a, struc
 	(void)err_advise(err, CURE_OF_SETTING);
 }
 
+/* A correction of the network's routes does not reach a device that has the address of another subnet. */
+static void advise_on_kept_route(
+	const struct statd *s, const struct alloc_row *row, struct err *err)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+	const struct err given = *err;
+	const char *cure = strstr(given.message, CURE_OF_SETTING);
+
+	if (cure && str_has_prefix(given.message, "the route to ") && pool &&
+		config_has_former_subnet(pool, row->config))
+		(void)err_set(err, given.kind,
+			"%.*sThe pod has this route and its address from a subnet that the network no longer has: create the pod again.%s",
+			(int)(cure - given.message), given.message,
+			cure + strlen(CURE_OF_SETTING));
+}
+
 void attach_failed(
 	struct goal *g, struct allocation *a, const struct err *err, const char *what)
 {
 	struct err wrapped = *err;
 
 	advise_on_parameter(g, a, &wrapped);
+	advise_on_kept_route(g->s, allocation_row(g, a), &wrapped);
 	if (what)
 		(void)err_locate(&wrapped, "%s", what);
 	(void)err_locate(&wrapped, "device %s", allocation_row(g, a)->device_name);

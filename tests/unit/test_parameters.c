@@ -181,7 +181,7 @@ static const struct {
 	{"{" ADDRESSES("'10.0.0.2/24'") ", 'routes': [{'destination': 'default', 'gateway': '10.0.0.1'}]}", NULL},
 	{"{" ADDRESSES("'10.0.0.2/24'") ", 'routes': [{'destination': '10.8.0.0/16'}, {'destination': 'default', 'gateway': "
 	 "'10.0.1.1'}]}",
-		"parameters.routes[1].gateway: 10.0.1.1 is in no subnet of interface.addresses: correct it, or set onLink"},
+		"parameters.routes[1].gateway: 10.0.1.1 is in no subnet of the interface: correct it, or set onLink"},
 	{"{" ADDRESSES("'10.0.0.2/24'") ", 'routes': [{'destination': 'default', 'gateway': '10.0.1.1', 'onLink': true}]}",
 		NULL},
 	{"{'interface': {'addressPool': 'lan', 'addresses': ['10.0.0.2/24']}, 'routes': [{'destination': 'default', "

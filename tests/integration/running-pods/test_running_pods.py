@@ -9,6 +9,7 @@ from ipaddress import ip_address, ip_network
 
 import pytest
 
+import mprpc
 import netclaim as nc
 from child_node import link_in
 from lan_node import LanNode
@@ -233,6 +234,22 @@ def test_routes_stay_if_the_network_leaves_the_pods_subnet(node):
         )
         wait_for(lambda: link_in(use.pod).get("txqlen") == 77)
         assert far_routes(use.pod) == {FAR[0]["destination"]}
+
+
+@pytest.mark.parametrize("ranges", [[], [{"subnet": "fd00:1::/64"}]], ids=["IPv4", "dual stack"])
+def test_pod_that_cannot_start_with_the_routes_of_a_former_subnet(node, ranges):
+    """A correction of the network no longer helps, so the advice must change."""
+    more = {"ranges": ranges} if ranges else {}
+    start(node, subnet="10.9.0.0/24", range="10.9.0.8/29", routes=FAR[:1], **more)
+    use = Use(node, "lan-0", None)
+    use.prepare()
+    with pytest.raises(mprpc.Error, match="Correct this setting in the network"):
+        use.attach()
+    with pytest.raises(mprpc.Error, match=r"no longer has: create the pod again\. \["):
+        change(use, **more)
+    use.unprepare()
+    with Use(node, "lan-0", None) as again:
+        assert reaches(again.pod, ROUTER[0])
 
 
 @pytest.mark.parametrize("far", ["198.51.100.0/26", "198.51.100.64/26"], ids=["same", "other"])
