@@ -172,8 +172,9 @@ def test_daemons_of_a_killed_plan_end(node):
             names = os.listdir(directory := f"/proc/{plan.pid}/fd")
             return any(os.path.exists(f"{directory}/{n}/") or is_netns(directory, n) for n in names)
 
+        # before it becomes statctl, nsenter has a namespace open too
+        wait_for(lambda: len(children_of(plan.pid)) == 2, 10, "the daemons")
         wait_for(is_trying, 10, "the first example pod")
-        assert len(children_of(plan.pid)) == 2
         plan.kill()
         plan.communicate(timeout=10)  # the daemons have its standard error
 
