@@ -5,8 +5,8 @@
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
 #	make test       install the dependencies, run the unit and integration tests (root)
 #	make check      the same, then the linters, and every feature once in a cluster, in a VM and against the releases (root)
-#	make check-all  the same, then all parts of the second tier; continues an interrupted run (root, two hours more)
-#	make check-part PART=NAME  run one part of the second tier (root, under twenty minutes)
+#	make check-all  the same, then all parts of the second tier; continues an interrupted run (root, up to six hours more)
+#	make check-part PART=NAME  run one part of the second tier (root, up to half an hour)
 #	make check-feature FEATURE=NAME  run the tests of one feature, of both tiers (root)
 #	make check-list list the parts and the features
 #	make manifests  write the generated files: k8s/crds, the chart's schema, docs/reference and the lists in the manual pages
@@ -21,7 +21,7 @@
 #	make site       install the dependencies, make a web site of the documentation in build/site
 #	make help       show this list
 #	make unit, integration, vmtest, clustertest, localtest, e2e-short, lint    run one test suite
-#	make e2e        install, update, restart and time netclaim on a node with a real kubelet (root, an hour)
+#	make e2e        install, update, restart and time netclaim on a node with a real kubelet (root, 80 minutes)
 #	make matrix     run tests with every version of Kubernetes, containerd and Linux (root, hours); MATRIX_ARGS
 #	make fuzz       fuzz the decoders, FUZZ_SECONDS=60 each
 #	make crashwalk  kill and stop every daemon at every message (root, an hour); CRASHWALK_ARGS

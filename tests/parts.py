@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The parts of the second tier. Each can run alone, in under 20 minutes on two processors.
+"""The parts of the second tier. Each can run alone, in half an hour or less on two processors.
 
 A part is a list of lanes, as tests/run schedules them. If a part outgrows its time, give its suite
 one more shard.
