@@ -2143,8 +2143,7 @@ functions* (such as the VLAN) and *Bonds*, and these parameters:
 - _interfaceSysctlIPv6.disable\_ipv6_
 - _interfaceSysctlIPv6.stable\_secret_
 
-A parameter that is removed gets the value that a new pod would have. The exceptions are _interface.promiscuous_ and
-_interface.allMulticast_: removing one turns its flag off, even if the device had that flag on the host.
+A parameter that is removed gets the value that a new pod would have.
 
 A route that is added later, also by the repair of a lost device, gets a higher metric than the route of another
 interface to the same destination. A new rule without a _priority_ may come before the rules of the pod's other

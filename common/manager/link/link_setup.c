@@ -159,20 +159,24 @@ static int set_numbers(const struct link_setup *s, const struct link_info *link,
 	return 0;
 }
 
-static unsigned with_flag(unsigned flags, unsigned flag, const struct rec_bool *wanted, bool is_new, bool is_changed)
+/* Without its parameter a VF or NIC has the flag that it had on the host, and any other link lacks it. */
+static unsigned with_flag(const struct link_setup *s, unsigned flags, unsigned flag, const struct rec_bool *wanted,
+	bool is_new, const char *path)
 {
-	if (!is_changed && !(is_new && wanted->set))
+	const bool is_on = wanted->set ? wanted->v : s->origin->flags.set && (s->origin->flags.v & flag) != 0;
+
+	if (!has_changed(s, path) && !(is_new && wanted->set))
 		return flags;
-	return wanted->v ? flags | flag : flags & ~flag;
+	return is_on ? flags | flag : flags & ~flag;
 }
 
 static int set_flags(const struct link_setup *s, const struct link_info *link, bool is_new, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 	const unsigned promiscuous =
-		with_flag(link->flags, IFF_PROMISC, &options->promiscuous, is_new, has_changed(s, "interface.promiscuous"));
+		with_flag(s, link->flags, IFF_PROMISC, &options->promiscuous, is_new, "interface.promiscuous");
 	const unsigned flags =
-		with_flag(promiscuous, IFF_ALLMULTI, &options->all_multicast, is_new, has_changed(s, "interface.allMulticast"));
+		with_flag(s, promiscuous, IFF_ALLMULTI, &options->all_multicast, is_new, "interface.allMulticast");
 
 	if (flags == link->flags || nl_link_set_flags(s->pod, link->ifindex, flags, err) == 0)
 		return 0;

@@ -92,6 +92,24 @@ def test_settings_return_to_those_of_a_new_pod(node):
         wait_for(lambda: settings() == before, 10, settings)
 
 
+@pytest.mark.parametrize("of_host", [{"PROMISC"}, {"ALLMULTI"}], ids=min)
+def test_flags_return_to_those_that_the_device_had_on_the_host(node, world, of_host):
+    node.start_on_lan("vf")
+    world.node.ip(f"link set fn0 {'promisc' if 'PROMISC' in of_host else 'allmulticast'} on")
+    opposite = {"promiscuous": "PROMISC" not in of_host, "allMulticast": "ALLMULTI" not in of_host}
+    node.change_pool(parameters={"interface": opposite})
+    with node.claim({"addresses": [f"{FIRST}/24"]}) as use:
+
+        def flags():
+            return {"PROMISC", "ALLMULTI"} & set(link_in(use.pod)["flags"])
+
+        assert flags() == {"PROMISC", "ALLMULTI"} - of_host
+        node.change_pool(parameters={"interface": {}})
+        use.attach()
+        wait_for(lambda: flags() == of_host, 10, flags)
+        assert reaches(use.pod, ROUTER[0])
+
+
 def test_claims_own_parameter_stays(node):
     start(node, parameters={"interface": {"mtu": 1400}})
     with Use(node, "lan-0", {"interface": {"mtu": 1400}}) as use:
