@@ -187,8 +187,11 @@ static void start_recording(struct manager *m)
 static int discover(
 	struct manager *m, struct device_list *ret, uint64_t *ret_hash, struct err *err)
 {
+	const unsigned n_failed_reads = m->host->nl.n_failed_reads;
 	const int rc = m->ops->discover(m->ctx, ret, err);
-	const bool again = link_watches_look(&m->host->watches, ret);
+	/* a link that could not be read looks like a missing one, and no report corrects that */
+	const bool again = link_watches_look(&m->host->watches, ret) ||
+			   m->host->nl.n_failed_reads != n_failed_reads;
 
 	/* it may have taken longer than the deadline of the call that follows */
 	uv_update_time(&m->loop);

@@ -234,15 +234,23 @@ static void drop_rest(const struct nl *nl)
 		;
 }
 
+/* The kernel lacked memory or was disturbed. Other errors describe the object or the request. */
+static bool can_pass(int sys)
+{
+	return sys == ENOMEM || sys == ENOBUFS || sys == EIO || sys == EINTR || sys == EAGAIN ||
+	       sys == EBUSY;
+}
+
 /* libnl asks for the size of each message before it reads it, which is a second system call. Only a list is that long, or a
  * link with many functions or names; one that does not fit is asked for again. */
 int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err)
 {
 	const bool is_dump = (nlmsg_hdr(msg)->nlmsg_flags & NLM_F_DUMP) == NLM_F_DUMP;
+	/* the types come in groups of four: new, delete, get and set */
+	const bool is_read = (nlmsg_hdr(msg)->nlmsg_type & 3) == (RTM_GETLINK & 3);
 	int rc = -NLE_MSG_TRUNC;
 
-	/* the types come in groups of four: new, delete, get and set */
-	if (nl->is_read_only && (nlmsg_hdr(msg)->nlmsg_type & 3) != (RTM_GETLINK & 3))
+	if (nl->is_read_only && !is_read)
 		return err_set(err, ERR_CONFLICT, "a plan changes nothing on the host");
 	listen_for(nl->sock, a);
 	if (!is_dump && !a->is_long) {
@@ -255,6 +263,8 @@ int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *
 	}
 	if (a->is_late && nl->looks_into) /* a pod's own socket is closed instead */
 		drop_rest(nl);
+	if (is_read && (a->sys ? can_pass(a->sys) : rc < 0 && rc != -NLE_DUMP_INTR))
+		nl->n_failed_reads++;
 	if (a->sys && a->reason[0])
 		return err_errno(err, a->sys, "%s", a->reason);
 	if (a->sys)
@@ -305,9 +315,10 @@ int nl_collect(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, v
 			memcpy(found, before, size);
 	}
 	nlmsg_free(msg);
-	if (rc == -NLE_DUMP_INTR)
-		return err_set(err, ERR_BUSY, "they changed during each of %d tries", tries);
-	return rc;
+	if (rc != -NLE_DUMP_INTR)
+		return rc;
+	nl->n_failed_reads++;
+	return err_set(err, ERR_BUSY, "they changed during each of %d tries", tries);
 }
 
 /* --- messages ----------------------------------------------------------------------------- */

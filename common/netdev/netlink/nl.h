@@ -121,6 +121,8 @@ struct nl {
 	bool looks_into;   /* the namespace that has the number netns_id in its own */
 	int netns_id;
 	bool is_read_only; /* of rtnetlink: a request that would change something is not sent */
+	/* of rtnetlink: counts the reads that have failed for a reason that can pass */
+	unsigned n_failed_reads;
 };
 
 /* Opens a socket in our own namespace if fd is -1; otherwise uses a duplicate of fd, a socket that

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Parents by pattern, MAC address and default route, and several groups on one parent."""
 
+import errno
+import itertools
 import json
 import signal
 
@@ -8,6 +10,8 @@ import pytest
 
 import mprpc
 import netclaim as nc
+from adapter_kernel import Failure
+from adapters import Simulation
 from child_node import PARENT, ChildNode, groups_config, link_in
 from procs import wait_for
 from world import NODE, PEER, ROUTER, UPLINK, configure, reaches
@@ -28,6 +32,28 @@ def check(node, *objects):
     path = node.directory / "checked.yaml"
     path.write_text("\n---\n".join(json.dumps(each) for each in objects))
     return node.run_statctl("check", "--strict", path)
+
+
+@pytest.mark.slow
+def test_parent_is_offered_whichever_request_of_the_inventory_fails(node, procs, world):
+    (node.directory / "kernel").mkdir()
+    simulation = world.enter_context(Simulation(node.directory / "kernel", world.node, world.peer))
+    node.via_of = lambda name: world.node.inside(*simulation.via * (name == "dmgr-macvlan"))
+    try:
+        node.start_groups({"parentIfName": "late"})
+        for at in itertools.count():
+            failure = simulation.kernel.failure = Failure(at, errno.ENOBUFS)
+            world.node.ip("link add late type veth")  # stays down, so no later report follows
+            node.wait_parents(net="late")
+            simulation.kernel.failure = None
+            if not failure.request:
+                break
+            world.node.ip("link delete late")
+            node.wait_parents()
+        assert at > 0
+    finally:
+        procs.finish()  # while their system calls are answered
+        procs.all.clear()
 
 
 # --- the default route
