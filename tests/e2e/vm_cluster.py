@@ -20,6 +20,7 @@ PODS = "10.213.7.0/24"  # as node.sh has it
 
 BOOT_SECONDS = 200  # to a ready node: a third of it on an idle machine, without KVM
 VM_SECONDS = 4 * 3600
+STATUS_EMULATOR_FAILED = 123  # of vmrun.sh
 DISK_BYTES = 6 << 30
 # From 2816 MiB on, QEMU has memory above 4 GiB, and the firmware puts the registers of the virtual
 # functions there, too: their driver then never reaches the physical function, and they carry no
@@ -79,8 +80,12 @@ class VmCluster(RealCluster):
         )
         argv = [*ENDS_WITH_US, ROOT / "tests/vm/vmtest.sh", HERE / "node.sh"]
         argv += ["-j", self.job, "-t", VM_SECONDS, "-q", devices]
-        self.vm = Process("vm", [str(word) for word in argv], self.job / "vm.log")
-        wait_for(self._booted, BOOT_SECONDS, "a ready node")
+        for _ in range(2):
+            self.vm = Process("vm", [str(word) for word in argv], self.job / "vm.log")
+            wait_for(self._is_ready_or_ended, BOOT_SECONDS, "a ready node")
+            if self.vm.status != STATUS_EMULATOR_FAILED:
+                break
+        assert self.vm.running(), f"the VM ended with status {self.vm.status}:\n{self.vm.log}"
 
     def power_off(self):
         """As a power failure."""
@@ -100,8 +105,9 @@ class VmCluster(RealCluster):
         qmp.run(monitor, "device_del", "DEVICE_DELETED", id="nic")
         qmp.run(monitor, "netdev_del", id="spare")
 
-    def _booted(self):
-        assert self.vm.running(), f"the VM ended with status {self.vm.status}:\n{self.vm.log}"
+    def _is_ready_or_ended(self):
+        if not self.vm.running():
+            return True
         with contextlib.suppress(OSError):
             return self.is_ready(NODE)
 

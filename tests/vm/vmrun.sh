@@ -4,8 +4,8 @@
 # Boots a VM whose root is this machine's / (read-only, with a tmpfs on top), runs CMDFILE in it with
 # bash, prints its output as it comes and ends with its status: 124 if it took longer than SECONDS,
 # 125 if the VM ended without telling one, 123 if the emulator failed, where another try helps: now and then a
-# processor stands still, or QEMU ends by an assertion of its own. JOBDIR is /mnt/job there, writable; serial.log, output.log
-# and qemu.log are left in it. CMDFILE finds NETCLAIM_VM=1 and NETCLAIM_CACHE in its environment.
+# processor stands still or runs outdated code, or QEMU ends by an assertion of its own. JOBDIR is /mnt/job there, writable;
+# serial.log, output.log and qemu.log are left in it. CMDFILE finds NETCLAIM_VM=1 and NETCLAIM_CACHE in its environment.
 # /tmp, /run and /dev are the VM's own, but the project, the cache and NETCLAIM_BUILD are seen in it
 # wherever they are. NETCLAIM_VM_PARAMETERS are more parameters of the kernel.
 set -euo pipefail
@@ -118,4 +118,6 @@ say "the VM ended without a status (QEMU: $status)"
 cat "$job/qemu.log" >&2
 tail -20 "$job/serial.log" >&2
 [ $status != 134 ] || exit 123 # an assertion of QEMU's
+# The kernel patches its own code behind a breakpoint. QEMU can still run that breakpoint after the kernel has removed it.
+! grep -aq 'Oops: int3' "$job/serial.log" || exit 123
 exit 125

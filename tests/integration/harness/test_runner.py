@@ -238,6 +238,16 @@ exec sleep 30
     assert status == 123 and "stands still" in text, text
 
 
+@pytest.mark.parametrize(("oops", "expected"), [("int3", 123), ("general protection fault", 125)])
+def test_only_a_panic_that_the_emulator_causes_is_worth_another_try(rundir, oops, expected):
+    panics = f"""#!/bin/sh
+while [ "$1" != -serial ]; do shift; done
+echo "[    4.213418] Oops: {oops}: 0000 [#1] SMP NOPTI" >"${{2#file:}}"
+"""
+    status, _, text = shown(rundir, rundir / "x", panics)
+    assert status == expected and oops in text, text
+
+
 def test_vm_cannot_show_every_name(rundir):
     status, _, text = shown(rundir, rundir / "a b")
     assert status == 125 and f"{rundir}/a b" in text
