@@ -109,12 +109,21 @@ def test_manager_is_killed_before_the_function_is_back(node):
 def test_adapter_that_resets_delays_no_other_pod(node):
     function, before, use = start(node, "mlx5")
     use.pod.ip("link set net1 mtu 1300")  # the adapter refuses to restore that
-    function.adapter.reset(2)
-    stop(node, use)
     other = node.use(node.simulation.adapters[1].functions[0], PARAMETERS)
-    other.prepare()
+    function.adapter.reset(3600)
+    manager = node.running("dmgr-sriov")
+    manager.suspend()  # until both calls wait for it, the detach first
+    stop(node, use)
+    with ThreadPoolExecutor() as pool:
+        prepared = pool.submit(other.prepare)
+        wait_for(lambda: sorted(states(node)) == ["detaching", "preparing"], 10, node.rows)
+        manager.resume()
+    prepared.result()
     other.attach()
-    assert sorted(states(node)) == ["attached", "detaching"]
+    wait_for(lambda: any("Problem" in row for row in node.rows()), 20, node.rows)
+    log = node.running("statd").log
+    assert log.rindex("claim prepared") < log.index("detaching device")
+    function.adapter.reset(0)
     use.unprepare()
     assert node.link(function) == before
 
