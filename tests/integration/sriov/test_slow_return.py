@@ -106,23 +106,32 @@ def test_manager_is_killed_before_the_function_is_back(node):
     assert node.link(function) == before
 
 
-def test_adapter_that_resets_delays_no_other_pod(node):
+def has_waiting_call(node):
+    """A prepare that waits shows in the device's state, an attach only in the log."""
+    return "preparing" in states(node) or "waiting for dmgr-sriov" in node.running("statd").log
+
+
+@pytest.mark.parametrize(
+    ("step", "done"), [("prepare", "claim prepared"), ("attach", "devices attached")]
+)
+def test_adapter_that_resets_delays_no_other_pod(node, step, done):
     function, before, use = start(node, "mlx5")
     use.pod.ip("link set net1 mtu 1300")  # the adapter refuses to restore that
     other = node.use(node.simulation.adapters[1].functions[0], PARAMETERS)
+    if step == "attach":
+        other.prepare()
     function.adapter.reset(3600)
     manager = node.running("dmgr-sriov")
     manager.suspend()  # until both calls wait for it, the detach first
     stop(node, use)
     with ThreadPoolExecutor() as pool:
-        prepared = pool.submit(other.prepare)
-        wait_for(lambda: sorted(states(node)) == ["detaching", "preparing"], 10, node.rows)
+        call = pool.submit(getattr(other, step))
+        wait_for(lambda: has_waiting_call(node), 10, node.rows)
         manager.resume()
-    prepared.result()
-    other.attach()
+    call.result()
     wait_for(lambda: any("Problem" in row for row in node.rows()), 20, node.rows)
     log = node.running("statd").log
-    assert log.rindex("claim prepared") < log.index("detaching device")
+    assert log.rindex(done) < log.index("detaching device")
     function.adapter.reset(0)
     use.unprepare()
     assert node.link(function) == before
