@@ -46,7 +46,7 @@ static void take_over_events(const struct macvlan *m, struct child *c)
 
 	if (!former)
 		return;
-	c->interim_mtu = former->interim_mtu;
+	c->parent_mtu = former->parent_mtu;
 	c->lost_ipv6 = former->lost_ipv6;
 	c->was_compared = former->was_compared;
 	c->was_down = former->was_down;

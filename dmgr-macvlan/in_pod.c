@@ -179,6 +179,12 @@ static struct new_child describe_child(const struct child_state *s, const char *
 	};
 }
 
+/* Call it when the child gets its MTU. mtu is the parent's MTU at that time. */
+static void forget_earlier_mtus(struct child *child, struct rec_int mtu)
+{
+	child->parent_mtu = (struct parent_mtu){.now = mtu, .lowest = mtu, .highest = mtu};
+}
+
 static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct link_info *ret, struct err *err)
 {
@@ -194,8 +200,8 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 	child.parent = parent.ifindex;
 	child.netns_fd = ends->pod_netns_fd;
 	child.ifindex = choose_index(ends, s);
-	known->fitted_mtu = known->parent_mtu = parent.numbers[LINK_MTU];
-	known->interim_mtu = 0;
+	known->fitted_mtu = parent.numbers[LINK_MTU];
+	forget_earlier_mtus(known, (struct rec_int){known->fitted_mtu, true});
 	known->was_compared = true;
 	if (needs_mtu_limit(s) && child_check_mtu(d->alloc->config, s, &parent, err) < 0)
 		return -1;
@@ -330,25 +336,19 @@ static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	return nl_link_set_number(pod, link->ifindex, LINK_MTU, most, err);
 }
 
-/* If this attach changes the link's MTU, sets *ret to the parent's MTU. parent is all zeros unless the child
+/* If this attach changes the link's MTU, returns the parent's MTU. parent is all zeros unless the child
  * needs_mtu_limit(). */
-static void fit_mtu(struct macvlan *m, struct manager_device *d, struct child *child,
-	const struct device_attach *a, const struct link_info *parent, struct rec_int *ret)
+static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_device *d,
+	const struct device_attach *a, const struct link_info *parent)
 {
-	const bool follows = a->change && strlist_has(&a->change->paths, "interface.mtu");
-	const bool brings_up = attach_mode(a) == ATTACH_BRING_UP;
+	struct parent_mtu mtu = {0};
 
-	/* An attach that only brings the link up does not correct its MTU. Keep interim_mtu then: it makes
-	 * the next device.verify report the link as outdated. */
-	if (follows || !brings_up)
-		child->interim_mtu = 0;
-	if (follows && parent->ifindex)
-		*ret = (struct rec_int){parent->numbers[LINK_MTU], true};
-	else if (follows)
-		(void)macvlan_view(m, d, ret);
-	if (ret->set)
-		child->fitted_mtu = ret->v;
-	d->fitted_mtu = (struct rec_int){child->fitted_mtu, child->fitted_mtu > 0};
+	if (!a->change || !strlist_has(&a->change->paths, "interface.mtu"))
+		return (struct rec_int){0};
+	if (parent->ifindex)
+		return (struct rec_int){parent->numbers[LINK_MTU], true};
+	(void)macvlan_view(m, d, &mtu);
+	return mtu.now;
 }
 
 static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
@@ -364,6 +364,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	cleanup_link_info struct link_info parent = {0};
 	const bool is_port = child->type == CHILD_BRIDGE;
 	bool stays_down, returns_device;
+	struct rec_int mtu;
 
 	if (is_port && connect_port(m, d, child, &parent, err) < 0) {
 		if (err->kind == ERR_NOT_FOUND) /* statd would take the child for missing */
@@ -384,10 +385,20 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	ends.of_node = &of_node;
 	ends.max_mtu = parent.numbers[LINK_MTU];
 	child_set_parent(m, child, is_port ? parent.ifindex : (int)link->far_lower);
-	fit_mtu(m, d, child, a, &parent, &origin.numbers[LINK_MTU]);
+	/* An earlier process may have begun this repair, and only that process has seen the parent's small MTU. */
+	if (a->change && attach_mode(a) == ATTACH_ENTER && !link->up &&
+		link->numbers[LINK_MTU] < IPV6_MTU_MIN && child_has_ipv6(d->alloc->config))
+		strlist_add_once(&a->change->paths, "interface.mtu");
+	origin.numbers[LINK_MTU] = mtu = mtu_to_follow(m, d, a, &parent);
+	if (mtu.set)
+		child->fitted_mtu = mtu.v;
+	d->fitted_mtu = (struct rec_int){child->fitted_mtu, child->fitted_mtu > 0};
 	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0 ||
 		(parent.ifindex && limit_mtu(ends.pod, d, link, &parent, ret, err) < 0))
 		return -1;
+	/* After a failed update, the earlier MTUs make the retry set the MTU again. */
+	if (mtu.set && !ret->outdated)
+		forget_earlier_mtus(child, mtu);
 	if (!*child->mac)
 		(void)snprintf(
 			child->parent_mac, sizeof(child->parent_mac), "%.17s", link->mac);

@@ -133,9 +133,12 @@ bool child_guard_port(struct macvlan *m, struct child *c)
 
 static void see_mtu(struct child *c, int64_t mtu)
 {
-	if (c->type == CHILD_IPVLAN ? !c->interim_mtu && c->parent_mtu && mtu != c->parent_mtu
-				    : mtu < (c->interim_mtu ? c->interim_mtu : c->parent_mtu))
-		c->interim_mtu = mtu;
+	struct parent_mtu *seen = &c->parent_mtu;
+
+	if (!seen->lowest.set || mtu < seen->lowest.v)
+		seen->lowest = (struct rec_int){mtu, true};
+	if (mtu > seen->highest.v)
+		seen->highest = (struct rec_int){mtu, true};
 	c->lost_ipv6 |= mtu < IPV6_MIN_MTU;
 }
 
@@ -157,7 +160,8 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 			c->was_down = c->type == CHILD_VLAN;
 			child_suspect(m, c);
 		} else if (is_own && (has_other_mac(c, report->mac) ||
-					     (c->parent_mtu && report->mtu != c->parent_mtu))) {
+					     (c->parent_mtu.now.set &&
+						     report->mtu != c->parent_mtu.now.v))) {
 			child_suspect(m, c);
 		} else if (c->waits_for_parent && is_up && is_parent_of(c, report)) {
 			c->waits_for_parent = false;
@@ -197,7 +201,7 @@ void children_follow_names(struct macvlan *m)
 		follow_name(m, c);
 }
 
-uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int *ret_mtu)
+uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu)
 {
 	cleanup_link_info struct link_info lower = {0};
 	struct child *c = child_find(ctx, d->mark);
@@ -206,13 +210,12 @@ uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct rec_int 
 
 	if (!c)
 		return 0;
+	c->parent_mtu.now = (struct rec_int){0};
 	if (c->parent_ifindex &&
-		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0)
-		*ret_mtu = (struct rec_int){lower.numbers[LINK_MTU], true};
-	c->parent_mtu = ret_mtu->v;
-	if (c->interim_mtu)
-		ret_mtu->v = c->type == CHILD_IPVLAN ? c->interim_mtu
-						     : MIN(ret_mtu->v, c->interim_mtu);
+		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0) {
+		c->parent_mtu.now = (struct rec_int){lower.numbers[LINK_MTU], true};
+		*ret_mtu = c->parent_mtu;
+	}
 	return siphash_stable(c->parent, strlen(c->parent)) +
 	       (c->has_access ? 1 + c->sources + link_cluster_hash(&m->host.net, NULL) : 0);
 }
@@ -286,7 +289,7 @@ static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct
 	return 0;
 }
 
-static bool has_ipv6(const struct device_config *config)
+bool child_has_ipv6(const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
 
@@ -311,9 +314,9 @@ static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 	return false;
 }
 
-/* The parent's MTU may have fallen and risen before this process started. If the child's MTU is below IPV6_MIN_MTU, that is
- * assumed. A higher MTU may be the pod's own choice, and stays. The MTU of an ipvlan rises with its parent's, so the only
- * trace there is a missing IPv6 address. */
+/* The parent's MTU may have fallen and risen before this process started, or while reports were lost. If the child's MTU is
+ * below IPV6_MIN_MTU, that is assumed. A higher MTU may be the pod's own choice, and stays. The MTU of an ipvlan rises with its
+ * parent's, so the only trace there is a missing IPv6 address. */
 static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, struct child *c,
 	const struct link_info *link)
 {
@@ -324,12 +327,10 @@ static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, stru
 	c->was_compared = true;
 	if (mtu < IPV6_MIN_MTU && mtu < a->view->mtu.v &&
 		mtu != config_interface(a->config)->mtu.v &&
-		!(a->config && a->config->learnt && mtu == a->config->learnt->mtu.v)) {
-		c->interim_mtu = mtu;
-		c->lost_ipv6 = true;
-	}
-	c->lost_ipv6 |=
-		c->type == CHILD_IPVLAN && has_ipv6(a->config) && lacks_ipv6_address(m, a);
+		!(a->config && a->config->learnt && mtu == a->config->learnt->mtu.v))
+		see_mtu(c, mtu);
+	c->lost_ipv6 |= c->type == CHILD_IPVLAN && child_has_ipv6(a->config) &&
+			lacks_ipv6_address(m, a);
 }
 
 /* The child gets IPv6 again by a repair. Until its parent allows that, it goes on with IPv4. */
@@ -339,7 +340,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	cleanup_link_info struct link_info lower = {0};
 	struct err gone;
 
-	c->lost_ipv6 &= has_ipv6(d->alloc->config);
+	c->lost_ipv6 &= child_has_ipv6(d->alloc->config);
 	if (!c->lost_ipv6 ||
 		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) < 0)
 		return;

@@ -543,6 +543,7 @@ bool macvlan_woken(void *ctx)
 	LIST_FOR_EACH (struct child, c, &w.m->children) {
 		if (c->port_ifindex)
 			(void)child_guard_port(w.m, c);
+		c->was_compared = false;
 		child_suspect(w.m, c);
 	}
 	return true;

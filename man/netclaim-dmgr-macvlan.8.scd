@@ -362,6 +362,7 @@ working, and the child has the problem _impaired_ until the MTU is large enough 
 
 If the parent's MTU falls and rises again while dmgr-macvlan is not running, the child's lower MTU
 cannot be told from one that the pod has set. dmgr-macvlan restores the MTU only if it is below 1280.
+The same applies if so many links change at once that the kernel drops some of its reports.
 
 dmgr-macvlan does not notice if the parent is moved to another network namespace and deleted there.
 

@@ -5,7 +5,8 @@
 #include "common/manager/routing/cluster_plan.h"
 
 /* Takes the node's addresses from the manager's cache, and the parent's MTU from the kernel. */
-static struct link_view read_view(struct manager *m, const struct manager_device *d)
+static struct link_view read_view(
+	struct manager *m, const struct manager_device *d, struct parent_mtu *ret_mtu)
 {
 	const struct device_config *config = d->alloc->config;
 	struct link_view view = {0};
@@ -19,17 +20,23 @@ static struct link_view read_view(struct manager *m, const struct manager_device
 		strlist_add_once(&m->routed, d->name);
 		hash = 1 + link_cluster_hash(&m->host->net, config);
 	}
+	*ret_mtu = (struct parent_mtu){0};
 	if (m->ops->view)
-		hash += m->ops->view(m->ctx, d, &view.mtu);
+		hash += m->ops->view(m->ctx, d, ret_mtu);
+	view.mtu = ret_mtu->now;
 	view.hash = (struct rec_int){(int64_t)(hash & STORED_HASH_MASK), hash != 0};
 	return view;
+}
+
+static bool takes_parents_mtu(const struct manager_device *d)
+{
+	return d->ops->takes_parents_mtu && d->ops->takes_parents_mtu(d);
 }
 
 static bool mtu_differs(const struct manager_device *d, struct rec_int a, struct rec_int b)
 {
 	const struct rec_int wanted = config_interface(d->alloc->config)->mtu;
-	const bool is_overwritten = d->ops->takes_parents_mtu && d->ops->takes_parents_mtu(d);
-	const int64_t most = wanted.set && !is_overwritten ? wanted.v : INT64_MAX;
+	const int64_t most = wanted.set && !takes_parents_mtu(d) ? wanted.v : INT64_MAX;
 
 	return a.set && b.set && MIN(a.v, most) != MIN(b.v, most);
 }
@@ -39,7 +46,8 @@ struct link_view link_view_of_attach(struct manager *m, const struct manager_dev
 	const struct link_view *before = d->alloc->view;
 	const struct rec_int fitted =
 		d->fitted_mtu.set || !before ? d->fitted_mtu : before->mtu;
-	struct link_view view = read_view(m, d);
+	struct parent_mtu mtu;
+	struct link_view view = read_view(m, d, &mtu);
 
 	if (mtu_differs(d, view.mtu, fitted)) {
 		view.mtu = fitted;
@@ -52,11 +60,14 @@ void link_view_compare(struct manager *m, const struct manager_device *d, struct
 {
 	const struct link_view before =
 		d->alloc->view ? *d->alloc->view : (struct link_view){0};
-	const struct link_view now = read_view(m, d);
+	struct parent_mtu mtu;
+	const struct link_view now = read_view(m, d, &mtu);
 
 	if (now.hash.v != before.hash.v)
 		strlist_add_once(to, CHANGE_NODE);
-	if (mtu_differs(d, now.mtu, before.mtu))
+	/* Even if the parent has its old MTU again, the kernel may have overwritten the link's meanwhile. */
+	if (mtu_differs(d, mtu.now, before.mtu) || mtu_differs(d, mtu.lowest, before.mtu) ||
+		(takes_parents_mtu(d) && mtu_differs(d, mtu.highest, before.mtu)))
 		strlist_add_once(to, "interface.mtu");
 }
 

@@ -67,6 +67,11 @@ struct manager_device {
 	struct rec_int fitted_mtu;
 };
 
+/* The MTU of a link's parent: now, and its extremes since the link's own MTU was last set. Unset: unknown. */
+struct parent_mtu {
+	struct rec_int now, lowest, highest;
+};
+
 /* A virtual link that is created on the host for a claim. It has the device's name. */
 struct made_link {
 	const char *kind;
@@ -168,7 +173,7 @@ struct manager_ops {
 	int (*verify)(void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 	/* NULL, or returns a hash of what else the device's link in its pod depends on, and sets the MTU of its parent. The
 	 * manager suspects the device when these change: link_view.h. */
-	uint64_t (*view)(void *ctx, const struct manager_device *d, struct rec_int *ret_mtu);
+	uint64_t (*view)(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu);
 	/* NULL, or returns whether the kernel gives the link each new MTU of its parent, also a higher one. */
 	bool (*takes_parents_mtu)(const struct manager_device *d);
 	/* NULL if the manager marks no links. Called for a link on the host with the mark of an unknown claim. Returns whether it is a

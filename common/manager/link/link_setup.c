@@ -210,6 +210,30 @@ static int set_interface(const struct link_setup *s, const struct link_info *lin
 	return 0;
 }
 
+/* Saves the first failure of several steps. */
+static void keep_first(int rc, const struct err *failure, struct err *first)
+{
+	if (rc < 0 && first->kind == ERR_NONE)
+		*first = *failure;
+}
+
+/* Applies the numbers and flags that have changed. It goes on after a failure, and returns the first one. */
+static int update_interface(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	struct err err;
+
+	err_clear(first);
+	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
+	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
+		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
+			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
+			keep_first(set_number(s, link, i, &err), &err, first);
+	if (has_changed(s, "interface.mtu"))
+		try_learnt_mtu(s, link);
+	keep_first(set_flags(s, link, false, &err), &err, first);
+	return first->kind == ERR_NONE ? 0 : -1;
+}
+
 /* After the sysctls: one of them is the secret that "stable-privacy" needs. */
 static int set_addr_gen_mode(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
@@ -274,6 +298,18 @@ static int inherit_addresses(const struct link_setup *s, int ifindex, struct err
 	return 0;
 }
 
+/* The kernel refuses an IPv6 address without giving a reason if the link's MTU is too small for IPv6. */
+static void explain_small_mtu(struct nl *pod, int ifindex, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err gone;
+
+	if (nl_link_get_by_index(pod, ifindex, &link, &gone) == 0 && link.numbers[LINK_MTU] < IPV6_MTU_MIN)
+		(void)err_set(err, ERR_INVALID,
+			"IPv6 needs an MTU of at least %d, but the interface has %" PRIu32 ". Raise the MTU of the node's adapter, or of the interface if the pod has lowered it.",
+			IPV6_MTU_MIN, link.numbers[LINK_MTU]);
+}
+
 static int set_addresses(const struct link_setup *s, int ifindex, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
@@ -282,8 +318,11 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 		struct link_address a;
 
 		address_of(&options->addresses.v[i], &a);
-		if (!config_withholds(s->config, options->addresses.v[i].address) && add_address(s, ifindex, &a, err) < 0)
-			return err_wrap_setting(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
+		if (config_withholds(s->config, options->addresses.v[i].address) || add_address(s, ifindex, &a, err) == 0)
+			continue;
+		if (ip_prefix_is_v6(&a.local))
+			explain_small_mtu(s->pod, ifindex, err);
+		return err_wrap_setting(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
 	}
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
 }
@@ -525,7 +564,7 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 			return -1;
 		return keep_down || link->up ? 0 : bring_up(s, link, NULL, err);
 	}
-	if (!link->up && set_interface(s, link, err) < 0)
+	if ((link->up ? update_interface : set_interface)(s, link, err) < 0)
 		return -1;
 	if (!link->up && keep_down)
 		return 0;
@@ -543,13 +582,6 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
-}
-
-/* Saves the first failure of several steps. */
-static void keep_first(int rc, const struct err *failure, struct err *first)
-{
-	if (rc < 0 && first->kind == ERR_NONE)
-		*first = *failure;
 }
 
 static bool has_address(const struct address_list *present, const struct ip_prefix *address)
@@ -649,14 +681,7 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 	err_clear(first);
 	if (!s->config)
 		return 0;
-	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
-	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
-		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
-			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
-			keep_first(set_number(s, link, i, &err), &err, first);
-	if (has_changed(s, "interface.mtu"))
-		try_learnt_mtu(s, link);
-	keep_first(set_flags(s, link, false, &err), &err, first);
+	(void)update_interface(s, link, first);
 	keep_first(update_lease(s, link->ifindex, &err), &err, first);
 	keep_first(drop_advertised(s, link->ifindex, &err), &err, first);
 	return update_routing(s, link, first);
