@@ -219,6 +219,14 @@ class Process:
         wait_for(lambda: not self.running(), timeout, f"the end of {self.name}")
         return self.status
 
+    @contextlib.contextmanager
+    def paused(self):
+        self.signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.signal(signal.SIGCONT)
+
     def signal(self, number):
         os.kill(self.pid, number)
 

@@ -17,7 +17,7 @@ modules=(9p 9pnet_virtio overlay virtio_net virtio_blk ext4 dummy veth bridge vr
 	nft_socket nft_fib_inet)
 
 dir=$cache/vm suite=trixie-backports must_simulate=
-of_older=(virtio_pci virtio_console) # which newer kernels have without a module
+of_older=(virtio_pci virtio_console crc32c_generic) # which newer kernels have without a module
 if [ "${1:-}" = --netdevsim ]; then
 	dir=$cache/vm/netdevsim suite=$codename must_simulate=yes
 	modules=("${of_older[@]}" "${modules[@]}")

@@ -8,7 +8,6 @@ removes the IPv6 addresses. A trap holds each netlink request of dmgr-macvlan wh
 import contextlib
 import errno
 import itertools
-import signal
 import socket
 
 import pytest
@@ -64,15 +63,6 @@ def node(procs, rundir, world):
         node.kill("dmgr-macvlan")  # its system calls would fail without the trap
 
 
-@contextlib.contextmanager
-def stopped(process):
-    process.signal(signal.SIGSTOP)
-    try:
-        yield
-    finally:
-        process.signal(signal.SIGCONT)
-
-
 def sets_mtu(request):
     return request.type in (nl.SETLINK, nl.NEWLINK) and nl.MTU in nl.Link(request.body).attributes
 
@@ -124,7 +114,7 @@ def test_first_try_to_raise_the_mtu_fails(node, lowest):
     errors = [errno.EIO]
     with node.use("lan-0", PARAMETERS) as use:
         node.on_request = lambda request: errors.pop() if errors and sets_mtu(request) else None
-        with stopped(node.manager):
+        with node.manager.paused():
             node.set_mtus(lowest, 1500)
         wait_restored(node, use.pod)
         assert not errors
@@ -133,7 +123,7 @@ def test_first_try_to_raise_the_mtu_fails(node, lowest):
 def test_manager_is_killed_while_the_repair_has_the_link_down(node):
     with node.use("lan-0", PARAMETERS) as use:
         node.on_request = lambda request: errno.EIO if sets_mtu(request) else None
-        with stopped(node.manager):
+        with node.manager.paused():
             node.set_mtus(1000, 1500)
         wait_for(lambda: "UP" not in link_in(use.pod)["flags"], 10, "the repair")
         node.kill("dmgr-macvlan")
@@ -145,7 +135,7 @@ def test_manager_is_killed_while_the_repair_has_the_link_down(node):
 def test_dip_after_a_repair_that_has_failed_with_the_link_up(node):
     with node.use("lan-0", PARAMETERS | {"rules": [{"priority": 50, "table": 100}]}) as use:
         node.on_request = lambda request: errno.EIO if request.type == RTM_NEWRULE else None
-        with stopped(node.manager):
+        with node.manager.paused():
             use.pod.ip("rule delete priority 50")
             node.set_mtus(1000, 1500)
         wait_for(lambda: kinds(node) == ["lost", "failed"], 10, "the failure of the repair")
@@ -159,7 +149,7 @@ def test_dip_after_a_repair_that_has_failed_with_the_link_up(node):
 def test_pod_keeps_its_own_mtu_through_a_short_rise(node):
     with node.use("lan-0", PARAMETERS) as use:
         use.pod.ip("link set net1 mtu 1300")
-        with stopped(node.manager):
+        with node.manager.paused():
             node.set_mtus(9000, 1500)
         update_with_dip(node, use, {})
         assert link_in(use.pod)["mtu"] == 1300
@@ -167,7 +157,7 @@ def test_pod_keeps_its_own_mtu_through_a_short_rise(node):
 
 def test_reports_of_the_dip_overflow_the_managers_socket(node):
     with node.use("lan-0", PARAMETERS) as use:
-        with stopped(node.manager):
+        with node.manager.paused():
             configure(node.host, *(f"link set {UPLINK} txqueuelen {n}" for n in range(1, 5000)))
             node.set_mtus(1000, 1500)
         wait_restored(node, use.pod)

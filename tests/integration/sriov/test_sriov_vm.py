@@ -519,8 +519,8 @@ def test_functions_that_are_made_anew(procs, rundir, functions):
         kept, gone = (cycle.hold(functions()[pf, index], 1001, "sriov0") for index in (0, 6))
         for held in (kept, gone):
             cycle.prepare(held)
-        sriovlib.set_count(pf, 0)
-        sriovlib.set_count(pf, 3)
+        with cycle.node.daemons["dmgr-sriov"].paused():  # it would create all VFs again while the PF has none
+            sriovlib.set_count(pf, 3)
         wait_for(lambda: len(cycle.node.slice_devices()) == VFS + 3, 20, "what there is now")
         wait_for(lambda: vlan_of(pf, 0) == 1001, 20, "the repair")
         cycle.attach(kept)
@@ -552,6 +552,7 @@ def test_functions_that_vanish_from_the_pods(procs, rundir, functions):
             cycle.detach(held)
             cycle.unprepare(held)
         assert cycle.node.rows() == [] and [vlan_of(pf, 0) for pf in pfs] == [0, 0]
+        wait_links(functions)
         before = sriovlib.snapshot()
         assert not any(link.get("ifalias") for link in before[0].values())
         for addr in addrs:
@@ -1114,6 +1115,11 @@ def test_driver_of_the_port_is_reloaded(procs, rundir, functions):
         assert cycle.node.rows() == []
 
 
+needs_failed_recovery = pytest.mark.skipif(
+    KERNEL < (7, 0), reason="Linux 6.1 and 6.12 recover the emulated adapter from the error, and with 6.12 it hangs then")
+
+
+@needs_failed_recovery
 def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
     """It resets the port for igbvf, and QEMU's port has no link afterwards. All functions have a fault then, until the adapter is
     found anew. The pod keeps its function as long as that exists."""
@@ -1136,7 +1142,7 @@ def test_pci_error_that_the_kernel_does_not_recover(procs, rundir, functions):
         assert cycle.node.rows() == []
 
 
-@pytest.mark.skipif(KERNEL < (7, 0), reason="Linux 6.1 and 6.12 recover the emulated adapter from the error, and with 6.12 it hangs then")
+@needs_failed_recovery
 def test_pci_error_before_the_start(led, functions):
     """The first inventory has the faults, although no event reports them."""
     pf = sriovlib.pfs()[1]
@@ -1326,10 +1332,11 @@ def test_functions_of_all_adapters_made_anew_in_another_order(procs, rundir, fun
         for held in both:
             cycle.prepare(held)
             cycle.attach(held)
-        for pf in pfs:
-            sriovlib.set_count(pf, 0)
-        for pf in reversed(pfs):
-            sriovlib.set_count(pf, VFS)
+        with cycle.node.daemons["dmgr-sriov"].paused():  # it would create the VFs again in the old order
+            for pf in pfs:
+                sriovlib.set_count(pf, 0)
+            for pf in reversed(pfs):
+                sriovlib.set_count(pf, VFS)
         wait_for(lambda: all("sriov0" in held.netns.ip("-br", "link") for held in both), 20, "the repairs")
         for held in both:
             cycle.detach(held)
