@@ -221,11 +221,11 @@ class Process:
 
     @contextlib.contextmanager
     def paused(self):
-        self.signal(signal.SIGSTOP)
+        self.suspend()
         try:
             yield
         finally:
-            self.signal(signal.SIGCONT)
+            self.resume()
 
     def signal(self, number):
         os.kill(self.pid, number)
