@@ -62,6 +62,7 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 		LIST_ADD(&m->children, (struct child){.mark = xstrdup(d->mark)});
 		c = &m->children.v[m->children.n - 1];
 		c->has_note = d->alloc->has_note.v;
+		c->lost_ipv6 = d->alloc->view && mtu_is_below_ipv6(d->alloc->view->mtu);
 		take_over_events(m, c);
 	}
 	c->has_note |= d->note != NULL;

@@ -179,7 +179,7 @@ static struct new_child describe_child(const struct child_state *s, const char *
 	};
 }
 
-/* Call it when the child gets its MTU. mtu is the parent's MTU at that time. */
+/* Starts a new record of the parent's lowest and highest MTU, when the child's MTU is set. mtu is the parent's. */
 static void forget_earlier_mtus(struct child *child, struct rec_int mtu)
 {
 	child->parent_mtu = (struct parent_mtu){.now = mtu, .lowest = mtu, .highest = mtu};
@@ -336,8 +336,8 @@ static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	return nl_link_set_number(pod, link->ifindex, LINK_MTU, most, err);
 }
 
-/* If this attach changes the link's MTU, returns the parent's MTU. parent is all zeros unless the child
- * needs_mtu_limit(). */
+/* Returns the parent's MTU if this attach changes the link's MTU, and an unset value otherwise. parent is all zeros if the
+ * caller has not read it. */
 static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_device *d,
 	const struct device_attach *a, const struct link_info *parent)
 {
@@ -349,6 +349,15 @@ static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_devi
 		return (struct rec_int){parent->numbers[LINK_MTU], true};
 	(void)macvlan_view(m, d, &mtu);
 	return mtu.now;
+}
+
+/* Whether the link has all its IPv6 settings after this attach and statd's next steps, if its MTU allows IPv6. */
+static bool restores_ipv6(const struct device_attach *a, const struct link_info *link)
+{
+	if (attach_mode(a) == ATTACH_ENTER && !link->up)
+		return true;
+	return a->change && strlist_has(&a->change->paths, CHANGE_IPV6_RESET) &&
+	       !config_field_with_ipv6(a->allocation->config);
 }
 
 static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
@@ -378,16 +387,18 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	if (child->was_down && nl_link_set_up(ends.pod, link->ifindex, false, err) < 0)
 		return -1;
 	link->up &= !child->was_down;
-	child->lost_ipv6 &= link->up;
+	if (restores_ipv6(a, link))
+		child->lost_ipv6 = mtu_is_below_ipv6(child->parent_mtu.now);
 	stays_down = !link->up && attach_keeps_down(a);
 	if (!stays_down)
 		of_access = host_access_attach(m, child, d->alloc->config, &of_node);
 	ends.of_node = &of_node;
 	ends.max_mtu = parent.numbers[LINK_MTU];
 	child_set_parent(m, child, is_port ? parent.ifindex : (int)link->far_lower);
-	/* An earlier process may have begun this repair, and only that process has seen the parent's small MTU. */
+	/* Set the MTU again: the process that saw the parent's dip may have been killed during this repair. */
 	if (a->change && attach_mode(a) == ATTACH_ENTER && !link->up &&
-		link->numbers[LINK_MTU] < IPV6_MTU_MIN && child_has_ipv6(d->alloc->config))
+		link->numbers[LINK_MTU] < IPV6_MTU_MIN &&
+		config_field_with_ipv6(d->alloc->config))
 		strlist_add_once(&a->change->paths, "interface.mtu");
 	origin.numbers[LINK_MTU] = mtu = mtu_to_follow(m, d, a, &parent);
 	if (mtu.set)
@@ -396,7 +407,7 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 	if (link_complete(&ends, d->mark, &origin, a, link, ret, err) < 0 ||
 		(parent.ifindex && limit_mtu(ends.pod, d, link, &parent, ret, err) < 0))
 		return -1;
-	/* After a failed update, the earlier MTUs make the retry set the MTU again. */
+	/* Keep the lowest and highest MTU after a failure, so that the retry sets the MTU again. */
 	if (mtu.set && !ret->outdated)
 		forget_earlier_mtus(child, mtu);
 	if (!*child->mac)

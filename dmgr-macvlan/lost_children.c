@@ -8,7 +8,6 @@
  *
  * A veth outlasts its bridge. It is suspected when its port does not work (bridge_port.h).
  */
-#include <linux/ipv6.h>
 #include <string.h>
 
 #include "common/base/siphash.h"
@@ -139,7 +138,7 @@ static void see_mtu(struct child *c, int64_t mtu)
 		seen->lowest = (struct rec_int){mtu, true};
 	if (mtu > seen->highest.v)
 		seen->highest = (struct rec_int){mtu, true};
-	c->lost_ipv6 |= mtu < IPV6_MIN_MTU;
+	c->lost_ipv6 |= mtu < IPV6_MTU_MIN;
 }
 
 void lost_children_see(struct macvlan *m, const struct link_report *report)
@@ -289,16 +288,6 @@ static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct
 	return 0;
 }
 
-bool child_has_ipv6(const struct device_config *config)
-{
-	const struct interface_options *options = config_interface(config);
-
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
-		if (rec_ip_is_v6(option->address))
-			return true;
-	return options->addressing.v == ADDRESSING_SLAAC;
-}
-
 static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 {
 	cleanup_strlist struct strlist present = {0};
@@ -314,9 +303,9 @@ static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 	return false;
 }
 
-/* The parent's MTU may have fallen and risen before this process started, or while reports were lost. If the child's MTU is
- * below IPV6_MIN_MTU, that is assumed. A higher MTU may be the pod's own choice, and stays. The MTU of an ipvlan rises with its
- * parent's, so the only trace there is a missing IPv6 address. */
+/* Looks for a dip of the parent's MTU that happened before this process started, or while the kernel dropped its reports.
+ * A child's MTU below IPV6_MTU_MIN counts as such a dip. A higher MTU may be the pod's own choice, and stays. The MTU of an
+ * ipvlan rises with its parent's, so the only trace there is a missing IPv6 address. */
 static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, struct child *c,
 	const struct link_info *link)
 {
@@ -325,34 +314,41 @@ static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, stru
 	if (c->was_compared || !a->view || !link->up)
 		return;
 	c->was_compared = true;
-	if (mtu < IPV6_MIN_MTU && mtu < a->view->mtu.v &&
+	if (mtu < IPV6_MTU_MIN && mtu < a->view->mtu.v &&
 		mtu != config_interface(a->config)->mtu.v &&
 		!(a->config && a->config->learnt && mtu == a->config->learnt->mtu.v))
 		see_mtu(c, mtu);
-	c->lost_ipv6 |= c->type == CHILD_IPVLAN && child_has_ipv6(a->config) &&
+	c->lost_ipv6 |= c->type == CHILD_IPVLAN && config_field_with_ipv6(a->config) &&
 			lacks_ipv6_address(m, a);
 }
 
-/* The child gets IPv6 again by a repair. Until its parent allows that, it goes on with IPv4. */
+/* A child that uses IPv6 gets it again by a repair. Until its parent allows that, it goes on with IPv4.
+ * Any other child needs only its IPv6 sysctls again, and stays up meanwhile. */
 static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct child *c,
 	struct device_verdict *ret)
 {
 	cleanup_link_info struct link_info lower = {0};
 	struct err gone;
 
-	c->lost_ipv6 &= child_has_ipv6(d->alloc->config);
 	if (!c->lost_ipv6 ||
 		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) < 0)
 		return;
-	c->was_down = lower.numbers[LINK_MTU] >= IPV6_MIN_MTU;
+	if (!config_field_with_ipv6(d->alloc->config)) {
+		ret->is_ipv6_reset.v = ret->is_ipv6_reset.set =
+			lower.numbers[LINK_MTU] >= IPV6_MTU_MIN;
+		return;
+	}
+	c->was_down = lower.numbers[LINK_MTU] >= IPV6_MTU_MIN;
 	if (c->was_down) {
 		ret->lost = xasprintf(
-			"the MTU of its parent %s has been too small for IPv6", c->parent);
+			"the MTU of its parent %s has been too small for IPv6, so netclaim sets the interface up anew",
+			c->parent);
 		ret->is_back = (struct rec_bool){true, true};
-	} else if (!ret->impaired) {
+	} else {
+		free(ret->impaired); /* a lost route of hostAccess usually has the same cause */
 		ret->impaired = xasprintf(
 			"the interface has no IPv6, because the MTU of its parent %s is less than %d",
-			c->parent, IPV6_MIN_MTU);
+			c->parent, IPV6_MTU_MIN);
 	}
 }
 

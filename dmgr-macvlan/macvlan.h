@@ -69,11 +69,11 @@ struct child {
 	int vlan, ifindex;
 	/* for lost_children.c */
 	int parent_ifindex; /* of the link on which it was created; 0: it is in no pod, or unknown */
-	struct parent_mtu parent_mtu; /* as last read or reported */
+	struct parent_mtu parent_mtu;
 	int64_t fitted_mtu; /* the parent's MTU when the child's MTU was last set; 0: unknown */
 	bool is_partly_routed; /* with hostAccess, the node has a route to only some of its addresses */
 	bool lost_ipv6; /* the parent's MTU was too small for IPv6, so the kernel removed it from the child */
-	bool was_compared; /* this process has created the link, or has compared its MTU and addresses, and has lost no report since */
+	bool was_compared; /* false while this process may have missed a change of the parent's MTU */
 	bool waits_for_parent; /* to exist and be up */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac
@@ -179,8 +179,6 @@ void lost_children_see(struct macvlan *m, const struct link_report *report);
 /* Gives the children of groups the present names of their parents. */
 void children_follow_names(struct macvlan *m);
 uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu);
-/* Whether these parameters give a child an IPv6 address. */
-bool child_has_ipv6(const struct device_config *config);
 bool macvlan_takes_parents_mtu(const struct manager_device *d);
 int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);

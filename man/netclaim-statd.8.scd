@@ -277,7 +277,9 @@ NodeConfig and the ResourceSlices.
 
 In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
 the same Event at most once in five minutes, unless the Event reports a further change of the
-configuration. It sends at most 20 Events in a burst, and then one every ten seconds.
+configuration. A problem that returns after _DeviceRepaired_ or _NetworkRecovered_ gets its Event again,
+but a second recovery within those five minutes gets none. The claim's conditions show the present state.
+statd sends at most 20 Events in a burst, and then one every ten seconds.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

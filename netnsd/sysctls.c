@@ -34,13 +34,22 @@ static const struct {
 	[SYSCTL_NEIGH_IPV6] = {"ipv6/neigh", "ipv6.neigh"},
 };
 
-static bool has_ipv6(const struct sysctl_job *job)
+static bool has_folder(const struct sysctl_job *job, const char *path)
 {
 	struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_BENEATH};
-	cleanup_close int fd =
-		(int)syscall(SYS_openat2, job->dir_fd, "ipv6", &how, sizeof(how));
+	cleanup_close int fd = (int)syscall(SYS_openat2, job->dir_fd, path, &how, sizeof(how));
 
 	return fd >= 0 || errno != ENOENT;
+}
+
+/* Whether the interface exists, but without IPv6. */
+static bool has_only_ipv4(const struct sysctl_job *job, const char *if_name)
+{
+	char ipv4[NAME_MAX], ipv6[NAME_MAX];
+
+	(void)snprintf(ipv4, sizeof(ipv4), "ipv4/conf/%s", if_name);
+	(void)snprintf(ipv6, sizeof(ipv6), "ipv6/conf/%s", if_name);
+	return has_folder(job, ipv4) && !has_folder(job, ipv6);
 }
 
 static int open_setting(const struct sysctl_job *job, const char *if_name,
@@ -68,8 +77,13 @@ static int open_setting(const struct sysctl_job *job, const char *if_name,
 		return (int)fd;
 	(void)err_errno(err, errno,
 		errno == ENOENT ? "the interface has no such sysctl" : "opening it");
-	if (err->sys == ENOENT && str_has_prefix(path, "ipv6/") && !has_ipv6(job))
+	if (err->sys != ENOENT || !str_has_prefix(path, "ipv6/"))
+		return -1;
+	if (!has_folder(job, "ipv6"))
 		return err_kernel_needs(err, KERNEL_IPV6);
+	if (has_only_ipv4(job, if_name))
+		return err_errno(
+			err, ENOENT, "an interface with an MTU below 1280 has no IPv6 sysctls");
 	return -1;
 }
 

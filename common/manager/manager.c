@@ -343,7 +343,7 @@ static void verify_restored(struct manager *m, const struct device_alloc *a, str
 	struct err err;
 
 	is_doubtful = manager_verify(m, a, &verdict, &err) < 0 || !verdict_is_good(&verdict) || verdict.is_outdated.v ||
-		      device_has_files(ret->device);
+		      verdict.is_ipv6_reset.v || device_has_files(ret->device);
 	if (is_doubtful || verdict.wants_watch.v)
 		suspects_add(&m->host->suspects, a->device->name);
 	/* statd starts the watch of routers without an attach */

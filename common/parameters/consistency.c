@@ -47,19 +47,23 @@ static int check_type(const struct device_config *c, struct err *err)
 
 /* --- IPv6 --------------------------------------------------------------------------------------------------------- */
 
-/* The first field that needs IPv6; NULL: none. */
-static const char *ipv6_field(const struct device_config *c)
+bool mtu_is_below_ipv6(struct rec_int mtu)
 {
-	if (c->sysctl_ipv6.n)
-		return "interfaceSysctlIPv6";
-	if (c->neigh_ipv6.n)
-		return "neighborSysctlIPv6";
-	if (c->interface->addr_gen_mode.set)
+	return mtu.set && mtu.v < IPV6_MTU_MIN;
+}
+
+const char *config_field_with_ipv6(const struct device_config *c)
+{
+	const struct interface_options *options = config_interface(c);
+
+	if (!c)
+		return NULL;
+	if (options->addr_gen_mode.set)
 		return "interface.addrGenMode";
-	if (c->interface->addressing.v == ADDRESSING_SLAAC)
+	if (options->addressing.v == ADDRESSING_SLAAC)
 		return "interface.addressing";
-	for (size_t i = 0; i < c->interface->addresses.n; i++)
-		if (rec_ip_is_v6(c->interface->addresses.v[i].address))
+	for (size_t i = 0; i < options->addresses.n; i++)
+		if (rec_ip_is_v6(options->addresses.v[i].address))
 			return "interface.addresses";
 	for (size_t i = 0; i < c->routes.n; i++)
 		if (rec_ip_is_v6(c->routes.v[i].destination) || rec_ip_is_v6(c->routes.v[i].gateway))
@@ -70,10 +74,20 @@ static const char *ipv6_field(const struct device_config *c)
 	return NULL;
 }
 
+/* The first field that needs IPv6; NULL: none. */
+static const char *ipv6_field(const struct device_config *c)
+{
+	if (c->sysctl_ipv6.n)
+		return "interfaceSysctlIPv6";
+	if (c->neigh_ipv6.n)
+		return "neighborSysctlIPv6";
+	return config_field_with_ipv6(c);
+}
+
 static int check_mtu(const struct device_config *c, struct err *err)
 {
 	const struct rec_int *mtu = c->interface ? &c->interface->mtu : NULL;
-	const char *field = mtu && mtu->set && mtu->v < IPV6_MTU_MIN ? ipv6_field(c) : NULL;
+	const char *field = mtu && mtu_is_below_ipv6(*mtu) ? ipv6_field(c) : NULL;
 
 	if (!field)
 		return 0;

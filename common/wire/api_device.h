@@ -139,6 +139,8 @@ extern const struct rec_desc rec_sysctl_setting;
 #define CHANGE_ROUTER     "gateway"
 #define CHANGE_LEASE      "lease"
 #define CHANGE_ADVERTISED "advertisements" /* the link no longer takes them */
+/* The link's MTU has been too small for IPv6. When it rises, the kernel gives the link IPv6 with default sysctls. */
+#define CHANGE_IPV6_RESET "ipv6Reset"
 struct link_change {
 	struct strlist paths; /* of parameters that a manager applies, or CHANGE_* */
 	struct REC_LIST(struct sysctl_setting) sysctls;

@@ -250,6 +250,8 @@ RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to ve
 		"device.watch is to follow"),
 	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL,
 		"the node has changed since its last attach"),
+	REC_BOOL(struct device_verdict, is_ipv6_reset, "ipv6Reset", REC_OPTIONAL,
+		"a small MTU has cost the link its IPv6 sysctls, and they can be set again"),
 	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses,
 		&rec_link_addresses, "if it can get addresses from router advertisements"));
 

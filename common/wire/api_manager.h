@@ -281,7 +281,8 @@ struct device_verdict {
 	struct rec_bool wants_watch; /* device.watch is to follow */
 	struct rec_bool
 		is_outdated; /* the manager's view differs from that of the allocation */
-	struct link_addresses *link; /* of a link whose routers are watched; else NULL */
+	struct rec_bool is_ipv6_reset; /* the link needs an update with CHANGE_IPV6_RESET */
+	struct link_addresses *link;   /* of a link whose routers are watched; else NULL */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */

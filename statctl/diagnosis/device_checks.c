@@ -194,12 +194,16 @@ static void check_lease(const struct diagnosis *d)
 		report_bad(d->report, "lease", NULL, "%s", end);
 }
 
-/* A small MTU makes the kernel remove IPv6 addresses. Another check names that cause. */
+/* A small MTU makes the kernel remove IPv6 addresses and routes. Another check names that cause. */
+static bool has_lost_ipv6_by_mtu(const struct diagnosis *d)
+{
+	return d->found.mtu.v < IPV6_MIN_MTU && config_field_with_ipv6(d->row->config) &&
+	       (problem_find(d->row, PROBLEM_IMPAIRED) || d->found.mtu.v < given_mtu(d->row));
+}
+
 static void expect_address(const struct diagnosis *d, const struct ip_prefix *address)
 {
-	const bool is_for_mtu =
-		ip_prefix_is_v6(address) && d->found.mtu.v < IPV6_MIN_MTU &&
-		(problem_find(d->row, PROBLEM_IMPAIRED) || d->found.mtu.v < given_mtu(d->row));
+	const bool is_for_mtu = ip_prefix_is_v6(address) && has_lost_ipv6_by_mtu(d);
 
 	if (!is_for_mtu && !strlist_has(&d->found.addresses, ip_prefix_text(address).s))
 		report_bad(d->report, "address",
@@ -405,13 +409,14 @@ static void check_part(const struct diagnosis *d, enum pod_part part,
 		[PART_NFTABLES] = {"nftables", "netclaim's tables are unchanged",
 			"delete the pod, which then gets the tables again. If the pod loads a firewall, have that replace only its own tables instead of running 'flush ruleset'"},
 	};
+	const char *cure =
+		part == PART_ROUTING && has_lost_ipv6_by_mtu(d) ? NULL : parts[part].cure;
 	size_t n = 0;
 
 	LIST_FOR_EACH (const struct difference, difference, found)
 		if (difference->part.v == part)
 			report_bad(d->report, parts[part].name,
-				n++ < MAX_CAUSES_OF_PART ? parts[part].cure : NULL, "%s",
-				difference->text);
+				n++ < MAX_CAUSES_OF_PART ? cure : NULL, "%s", difference->text);
 	if (why_not)
 		report_unchecked(d->report, parts[part].name, "%s", why_not);
 	else if (!has_difference(d, part))
@@ -451,7 +456,7 @@ static void check_problems(const struct diagnosis *d)
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			report_bad(d->report, "problem",
-				"do what that message advises. netclaim updates the pod by itself as soon as the cause is gone",
+				"remove the cause that the message names. netclaim then updates the pod by itself",
 				"%s", problem_text(d->row, *kind));
 	if (note && d->row->lacks_host_route.v)
 		report_bad(d->report, "problem",

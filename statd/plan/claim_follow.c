@@ -153,6 +153,30 @@ static void change_sysctls(struct alloc_row *row, const struct device_config *co
 	free(now.settings.v);
 }
 
+void follow_ipv6_reset(struct alloc_row *row)
+{
+	struct link_change *change = row_change(row);
+	struct netns_sysctl all = {0};
+
+	link_sysctls(row->config, &all);
+	LIST_FOR_EACH (struct sysctl_setting, setting, &all.settings) {
+		/* the MTU may be too small again by now */
+		setting->if_present = (struct rec_bool){true, true};
+		if ((setting->family.v == SYSCTL_IPV6 ||
+			    setting->family.v == SYSCTL_NEIGH_IPV6) &&
+			!find_sysctl(change->sysctls.v, change->sysctls.n, setting))
+			change_sysctl(change, setting);
+	}
+	free(all.settings.v);
+}
+
+static bool has_mtu_below_ipv6(const struct device_config *config)
+{
+	const struct rec_int mtu = config_interface(config)->mtu;
+
+	return mtu_is_below_ipv6(mtu.set ? mtu : learnt_of(config)->mtu);
+}
+
 static bool list_has(const struct rec_desc *desc, const void *v, size_t n, const void *element)
 {
 	for (size_t i = 0; i < n; i++)
@@ -206,6 +230,8 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 		strlist_add_once(&row_change(row)->paths, CHANGE_ROUTER);
 	if (learnt_of(row->config)->mtu.v != learnt_of(config)->mtu.v)
 		strlist_add_once(&row_change(row)->paths, "interface.mtu");
+	if (has_mtu_below_ipv6(row->config) && !has_mtu_below_ipv6(config))
+		strlist_add_once(&row_change(row)->paths, CHANGE_IPV6_RESET);
 	if (!config_refuses_advertisements(row->config) &&
 		config_refuses_advertisements(config))
 		strlist_add_once(&row_change(row)->paths, CHANGE_ADVERTISED);

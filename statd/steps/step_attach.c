@@ -136,6 +136,10 @@ static void take_answer(struct goal *g, struct allocation *a,
 		a->due |= DUE(STEP_GUARD);
 	if (row.attached_ms.set)
 		row.has_left = (struct rec_bool){0};
+	/* only now: the link has no IPv6 sysctls before the manager has raised its MTU */
+	if (stage == LINK_IN_USE && row.change &&
+		strlist_has(&row.change->paths, CHANGE_IPV6_RESET))
+		follow_ipv6_reset(&row);
 	/* the MTU is still due if the parent returns to that of the stored view */
 	if (r->outdated && r->view && row.view && r->view->mtu.v != row.view->mtu.v)
 		strlist_add_once(&row_change(&row)->paths, "interface.mtu");

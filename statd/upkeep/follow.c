@@ -239,6 +239,9 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	cleanup_strlist struct strlist names = {0};
 	cleanup_free char *list = NULL, *note = NULL;
 
+	/* each retry of the failing update sets the sysctls again */
+	if (g->now.step == STEP_SYSCTL && strlist_has(&row->change->paths, CHANGE_IPV6_RESET))
+		return;
 	for (size_t i = 0; g->now.step == STEP_SYSCTL && i < row->change->sysctls.n; i++)
 		strlist_add_once(&names, row->change->sysctls.v[i].leaf);
 	if (g->now.step != STEP_SYSCTL)
@@ -247,6 +250,7 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	strlist_remove(&names, CHANGE_CLUSTER);
 	strlist_remove(&names, CHANGE_LEASE);
 	strlist_remove(&names, CHANGE_ADVERTISED);
+	strlist_remove(&names, CHANGE_IPV6_RESET);
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");

@@ -217,13 +217,13 @@ static void keep_first(int rc, const struct err *failure, struct err *first)
 		*first = *failure;
 }
 
-/* Applies the numbers and flags that have changed. It goes on after a failure, and returns the first one. */
+/* Applies the changed flags and numeric settings, such as the MTU. It goes on after a failure, and returns the first one. */
 static int update_interface(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	struct err err;
 
 	err_clear(first);
-	/* the kernel changes the sizes for IPv4 with the general ones, which come before them */
+	/* setting a general GSO or GRO size overwrites the one for IPv4, which stands two entries later */
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
 			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
@@ -306,7 +306,7 @@ static void explain_small_mtu(struct nl *pod, int ifindex, struct err *err)
 
 	if (nl_link_get_by_index(pod, ifindex, &link, &gone) == 0 && link.numbers[LINK_MTU] < IPV6_MTU_MIN)
 		(void)err_set(err, ERR_INVALID,
-			"IPv6 needs an MTU of at least %d, but the interface has %" PRIu32 ". Raise the MTU of the node's adapter, or of the interface if the pod has lowered it.",
+			"IPv6 needs an MTU of at least %d, but the interface has %" PRIu32 ". Raise the MTU of the interface or its parent.",
 			IPV6_MTU_MIN, link.numbers[LINK_MTU]);
 }
 
@@ -396,7 +396,7 @@ static int drop_advertised(const struct link_setup *s, int ifindex, struct err *
 	const struct route_filter filter = {AF_INET6, ifindex, .proto = RTPROT_RA};
 	cleanup_route_list struct route_list routes = {0};
 
-	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
+	if ((!has_changed(s, CHANGE_ADVERTISED) && !has_changed(s, CHANGE_IPV6_RESET)) || !config_refuses_advertisements(s->config))
 		return 0;
 	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_find(s->pod, &filter, &routes, err) < 0)
 		return -1;

@@ -166,11 +166,22 @@ def test_mtu_that_fell_while_the_manager_was_down(node, world):
         assert "has the MTU 1300 instead of 1500" in cause(node)
 
 
-def test_mtu_that_is_too_small_for_ipv6(node, world):
-    with web(node, NETWORK | {"ranges": [{"subnet": "fd00:1::/64"}]}):
+@pytest.mark.parametrize(
+    "more",
+    [
+        {},
+        {"hostAccess": True},
+        {"routes": [{"destination": "fd50::/64", "gateway": "2001:db8:1::1"}]},
+    ],
+    ids="".join,
+)
+def test_mtu_that_is_too_small_for_ipv6(node, world, more):
+    addresses = {"rangeStart": "2001:db8:1::200", "rangeEnd": "2001:db8:1::210"}
+    with web(node, NETWORK | {"ranges": [{"subnet": "2001:db8:1::/64"} | addresses]} | more):
         world.node.ip(f"link set {UPLINK} mtu 1000")
-        wait_for(lambda: kinds(node) == ["impaired"])
+        wait_for(lambda: "impaired" in kinds(node))
         assert "has no IPv6, because the MTU of its parent" in cause(node)
+        assert "delete the pod" not in node.run_statctl("diagnose", "default/web").stdout
 
 
 def test_host_access_that_the_pod_did_not_get(node):
