@@ -179,7 +179,7 @@ static struct new_child describe_child(const struct child_state *s, const char *
 	};
 }
 
-/* Starts a new record of the parent's lowest and highest MTU, when the child's MTU is set. mtu is the parent's. */
+/* Resets the parent's lowest and highest MTU to its present one. */
 static void forget_earlier_mtus(struct child *child, struct rec_int mtu)
 {
 	child->parent_mtu = (struct parent_mtu){.now = mtu, .lowest = mtu, .highest = mtu};
@@ -351,7 +351,7 @@ static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_devi
 	return mtu.now;
 }
 
-/* Whether the link has all its IPv6 settings after this attach and statd's next steps, if its MTU allows IPv6. */
+/* Whether this attach restores the link's IPv6 settings: by a full setup, or by an update after which statd sets the sysctls. */
 static bool restores_ipv6(const struct device_attach *a, const struct link_info *link)
 {
 	if (attach_mode(a) == ATTACH_ENTER && !link->up)

@@ -341,7 +341,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	c->was_down = lower.numbers[LINK_MTU] >= IPV6_MTU_MIN;
 	if (c->was_down) {
 		ret->lost = xasprintf(
-			"the MTU of its parent %s has been too small for IPv6, so netclaim sets the interface up anew",
+			"the MTU of its parent %s has been too small for IPv6, so netclaim configures the interface again",
 			c->parent);
 		ret->is_back = (struct rec_bool){true, true};
 	} else {

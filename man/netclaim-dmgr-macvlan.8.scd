@@ -358,15 +358,14 @@ When the parent of a VLAN child goes down, the kernel deletes the child's routes
 back when the parent is up again.
 
 When the parent's MTU falls below 1280, the kernel deletes the child's IPv6 addresses, routes and
-sysctls. IPv4 keeps working. A child whose parameters give it IPv6 addresses, routes or neighbors has
-the problem _impaired_ until the MTU is large enough again. netclaim then repairs it like a lost child,
-which interrupts IPv4 briefly. Any other child stays up, and gets its IPv6 sysctls just after its MTU.
+sysctls, except those of an ipvlan. IPv4 keeps working. A child whose parameters give it IPv6 addresses, routes, neighbors or
+_addrGenMode_ has the problem _impaired_ until the MTU is large enough again. netclaim then repairs it like a lost child,
+which interrupts IPv4 briefly. Any other child stays up. It has the kernel's default IPv6 sysctls for
+a moment, until netclaim has set its own again.
 
 If the parent's MTU falls and rises again while dmgr-macvlan is not running, the child's lower MTU
 cannot be told from one that the pod has set. dmgr-macvlan restores the MTU only if it is below 1280.
 The same applies if so many links change at once that the kernel drops some of its reports.
-An ipvlan without an assigned IPv6 address shows no trace of such a dip, and keeps the kernel's
-default IPv6 sysctls. *statctl diagnose* reports them.
 
 dmgr-macvlan does not notice if the parent is moved to another network namespace and deleted there.
 

@@ -74,7 +74,7 @@ const char *config_field_with_ipv6(const struct device_config *c)
 	return NULL;
 }
 
-/* The first field that needs IPv6; NULL: none. */
+/* The first field that needs IPv6, including sysctls; NULL: none. */
 static const char *ipv6_field(const struct device_config *c)
 {
 	if (c->sysctl_ipv6.n)

@@ -280,7 +280,7 @@ bool config_has_addresses(const struct device_config *config);
 bool config_takes_advertisements(const struct device_config *config);
 /* Whether its sysctl accept_ra is 0. config must not be NULL. */
 bool config_refuses_advertisements(const struct device_config *config);
-/* The first field that sets IPv6 addresses, routes or neighbors, or NULL. Sysctls do not count. */
+/* The first field that sets IPv6 addresses, routes, neighbors or addrGenMode, or NULL. Sysctls do not count. */
 const char *config_field_with_ipv6(const struct device_config *c);
 /* False if mtu is not set. */
 bool mtu_is_below_ipv6(struct rec_int mtu);

@@ -251,7 +251,7 @@ RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to ve
 	REC_BOOL(struct device_verdict, is_outdated, "outdated", REC_OPTIONAL,
 		"the node has changed since its last attach"),
 	REC_BOOL(struct device_verdict, is_ipv6_reset, "ipv6Reset", REC_OPTIONAL,
-		"a small MTU has cost the link its IPv6 sysctls, and they can be set again"),
+		"the kernel resets the link's IPv6 sysctls after a small MTU, so statd must set them"),
 	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses,
 		&rec_link_addresses, "if it can get addresses from router advertisements"));
 

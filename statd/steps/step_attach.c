@@ -136,7 +136,7 @@ static void take_answer(struct goal *g, struct allocation *a,
 		a->due |= DUE(STEP_GUARD);
 	if (row.attached_ms.set)
 		row.has_left = (struct rec_bool){0};
-	/* only now: the link has no IPv6 sysctls before the manager has raised its MTU */
+	/* The IPv6 sysctls become due with this answer: they do not exist until the manager has raised the MTU. */
 	if (stage == LINK_IN_USE && row.change &&
 		strlist_has(&row.change->paths, CHANGE_IPV6_RESET))
 		follow_ipv6_reset(&row);

@@ -239,11 +239,10 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	cleanup_strlist struct strlist names = {0};
 	cleanup_free char *list = NULL, *note = NULL;
 
-	/* each retry of the failing update sets the sysctls again */
-	if (g->now.step == STEP_SYSCTL && strlist_has(&row->change->paths, CHANGE_IPV6_RESET))
-		return;
-	for (size_t i = 0; g->now.step == STEP_SYSCTL && i < row->change->sysctls.n; i++)
-		strlist_add_once(&names, row->change->sysctls.v[i].leaf);
+	/* A value with if_present is netclaim's own default, or is only being restored. The user has not changed it. */
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &row->change->sysctls)
+		if (g->now.step == STEP_SYSCTL && !(setting->value && setting->if_present.v))
+			strlist_add_once(&names, setting->leaf);
 	if (g->now.step != STEP_SYSCTL)
 		strlist_add_all(&names, &row->change->paths);
 	strlist_remove(&names, CHANGE_NODE);
@@ -261,6 +260,14 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 		EVENT_DEVICE_UPDATED, note);
 }
 
+static bool turns_advertisements_off(const struct link_change *change)
+{
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &change->sysctls)
+		if (str_equal(setting->leaf, "accept_ra") && str_equal(setting->value, "0"))
+			return true;
+	return false;
+}
+
 void link_change_done(struct goal *g, struct allocation *a)
 {
 	const bool had_problem = problem_find(allocation_row(g, a), PROBLEM_OUTDATED);
@@ -272,6 +279,12 @@ void link_change_done(struct goal *g, struct allocation *a)
 	allocation_take(g, a, &row);
 	if (a->stage == LINK_IN_USE)
 		report_update(g, &row);
+	/* The link has taken advertisements until now, so another update deletes their addresses and routes. */
+	if (a->stage == LINK_IN_USE && g->now.step == STEP_SYSCTL &&
+		turns_advertisements_off(row.change)) {
+		strlist_add_once(&row.change->paths, CHANGE_ADVERTISED);
+		a->claim->chores |= DUE(STEP_UPDATE);
+	}
 	done = *row.change;
 	rest.sysctls = done.sysctls;
 	done.sysctls = (struct link_change){0}.sysctls;

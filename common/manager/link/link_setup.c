@@ -223,7 +223,7 @@ static int update_interface(const struct link_setup *s, const struct link_info *
 	struct err err;
 
 	err_clear(first);
-	/* setting a general GSO or GRO size overwrites the one for IPv4, which stands two entries later */
+	/* setting a general GSO or GRO size overwrites the one for IPv4, which stands two entries later in numbers[] */
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if (has_changed(s, numbers[i].path) || (numbers[i].which >= LINK_GSO_IPV4_MAX_SIZE &&
 			    number_of(config_interface(s->config), i)->set && has_changed(s, numbers[i - 2].path)))
@@ -396,7 +396,7 @@ static int drop_advertised(const struct link_setup *s, int ifindex, struct err *
 	const struct route_filter filter = {AF_INET6, ifindex, .proto = RTPROT_RA};
 	cleanup_route_list struct route_list routes = {0};
 
-	if ((!has_changed(s, CHANGE_ADVERTISED) && !has_changed(s, CHANGE_IPV6_RESET)) || !config_refuses_advertisements(s->config))
+	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
 		return 0;
 	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 || nl_route_find(s->pod, &filter, &routes, err) < 0)
 		return -1;

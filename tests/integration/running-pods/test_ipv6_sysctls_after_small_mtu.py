@@ -2,6 +2,7 @@
 """A pod without an IPv6 address has its IPv6 sysctls after its MTU was too small for IPv6.
 
 When the MTU rises to 1280, the kernel gives the interface IPv6 again, with default sysctls.
+An ipvlan keeps IPv6 through its parent's dip: ipvlan_adjust_mtu() notifies nobody.
 """
 
 import contextlib
@@ -60,9 +61,8 @@ def advertise_until_taken(world, pod):
     wait_for(is_taken, 10, "the advertised route")
 
 
-@pytest.mark.parametrize("kind", ["macvlan", pytest.param("ipvlan", marks=pytest.mark.in_vm)])
-def test_pods_treat_advertisements_as_before_a_dip(node, world, kind):
-    node.start_networks(NETWORK | {"type": kind})
+def test_pods_treat_advertisements_as_before_a_dip(node, world):
+    node.start_networks(NETWORK)
     with (
         node.use("lan-0", NO_ADVERTISEMENTS) as deaf,
         node.use("lan-1", {"interfaceSysctlIPv6": {"disable_ipv6": "1"}}) as disabled,
@@ -71,18 +71,26 @@ def test_pods_treat_advertisements_as_before_a_dip(node, world, kind):
         plain.pod.ip(f"route add 198.18.0.0/24 via {ROUTER[0]}")
         with node.manager.paused():
             set_mtus(node, 1000, 1500)
-            if kind == "ipvlan":  # the kernel has raised its MTU already
-                advertise_until_taken(world, deaf.pod)
         wait_sysctl(deaf.pod, "accept_ra", "0")
         wait_sysctl(disabled.pod, "disable_ipv6", "1")
         wait_sysctl(plain.pod, *METRIC)
-        plain.pod.ip("-6 route flush proto ra")
         advertise_until_taken(world, plain.pod)
         assert "metric 65536" in advertised_routes(plain.pod)
         assert not advertised_routes(deaf.pod) and not disabled.pod.ip("-6 address show net1")
         assert "198.18.0.0/24" in plain.pod.ip("route"), "the interface has been down"
         assert all(reaches(use.pod, ROUTER[0]) for use in (deaf, disabled, plain))
         assert not kinds(node)
+
+
+def test_advertisement_between_the_mtu_and_the_sysctls(node, world):
+    node.start_networks(NETWORK)
+    with node.use("lan-0", NO_ADVERTISEMENTS) as use:
+        with node.manager.paused():
+            set_mtus(node, 1000, 1500)
+            use.pod.ip("link set net1 mtu 1500")  # as the manager does before the sysctls are set
+            advertise_until_taken(world, use.pod)
+        wait_sysctl(use.pod, "accept_ra", "0")
+        wait_for(lambda: not advertised_routes(use.pod), 10, "the removal of the route")
 
 
 @pytest.mark.parametrize("daemon", ["statd", "dmgr-macvlan"])
@@ -138,6 +146,7 @@ def test_later_change_leaves_the_pods_own_sysctl(node):
             set_mtus(node, mtu)
             wait_for(lambda mtu=mtu: link_in(use.pod)["mtu"] == mtu)
         wait_sysctl(use.pod, METRIC[0], "7")
+        assert "new values" not in node.daemons["statd"].log
 
 
 def test_ipv6_route_returns_without_an_address(node):
