@@ -278,8 +278,11 @@ NodeConfig and the ResourceSlices.
 In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
 the same Event at most once in five minutes, unless the Event reports a further change of the
 configuration. A problem that returns after _DeviceRepaired_ or _NetworkRecovered_ gets its Event again,
-but a second recovery within those five minutes gets none. The claim's conditions show the present state.
-statd sends at most 20 Events in a burst, and then one every ten seconds.
+and so does its end.
+
+statd sends at most 20 Events in a burst, and then one every ten seconds. It drops the others. A repeated
+recovery is already dropped after 15, so that a flapping link leaves room for other Events. The claim's
+conditions always show the present state.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

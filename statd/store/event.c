@@ -17,6 +17,8 @@
 /* events.k8s.io/v1: note may have 1024 bytes, reportingInstance 128. */
 #define NOTE_MAX     1024
 #define INSTANCE_MAX 128
+/* Repeated recoveries leave this many tokens in the bucket, so that a flapping link does not suppress other Events. */
+#define RESERVED_EVENTS 5
 
 static const struct {
 	const char *reason, *type, *action;
@@ -61,31 +63,50 @@ static size_t find_sent(const struct events *e, const char *uid, enum event_reas
 	return oldest;
 }
 
-/* A device that is lost again is news: otherwise the last Event would say that all is well. The end of that
- * second problem counts as a repetition, so a link that flaps sends three Events in EVENT_REPEAT_MS. */
+static bool is_recovery(enum event_reason reason)
+{
+	return reason == EVENT_DEVICE_REPAIRED || reason == EVENT_NETWORK_RECOVERED;
+}
+
+/* Whether e->sent[i] is a problem of this object that a recovery can end. */
+static bool is_problem_of(const struct events *e, size_t i, const char *uid)
+{
+	const enum event_reason reason = e->sent[i].reason;
+
+	return e->sent[i].sent_ms && strcmp(e->sent[i].uid, uid) == 0 && !is_recovery(reason) &&
+	       (str_equal(reasons[reason].action, "Verify") || reason == EVENT_LEASE_LOST ||
+		       reason == EVENT_ADDRESS_CONFLICT);
+}
+
+static bool has_problem(const struct events *e, const char *uid)
+{
+	for (size_t i = 0; i < EVENT_REMEMBERED; i++)
+		if (is_problem_of(e, i, uid))
+			return true;
+	return false;
+}
+
+/* A problem that returns gets its Event again. Otherwise the last Event would say that all is well. */
 static void forget_problems(struct events *e, const char *uid)
 {
-	for (size_t i = 0; i < EVENT_REMEMBERED; i++) {
-		const enum event_reason reason = e->sent[i].reason;
-
-		if (strcmp(e->sent[i].uid, uid) == 0 && reason != EVENT_NETWORK_RECOVERED && str_equal(reasons[reason].action, "Verify"))
+	for (size_t i = 0; i < EVENT_REMEMBERED; i++)
+		if (is_problem_of(e, i, uid))
 			e->sent[i].sent_ms = 0;
-	}
 }
 
 bool event_admit(struct events *e, const char *uid, enum event_reason reason, uint64_t now)
 {
-	const uint64_t bucket_ms = (uint64_t)EVENT_BURST * EVENT_REFILL_MS;
-	size_t at = find_sent(e, uid, reason);
-	uint64_t full_ms = MAX(e->full_ms, now) + EVENT_REFILL_MS;
+	const size_t at = find_sent(e, uid, reason);
+	const bool is_repeated = e->sent[at].sent_ms && e->sent[at].reason == reason &&
+				 strcmp(e->sent[at].uid, uid) == 0 && now - e->sent[at].sent_ms < EVENT_REPEAT_MS;
+	const uint64_t burst = is_repeated ? EVENT_BURST - RESERVED_EVENTS : EVENT_BURST;
+	const uint64_t full_ms = MAX(e->full_ms, now) + EVENT_REFILL_MS;
 
-	if (e->sent[at].sent_ms && e->sent[at].reason == reason &&
-		strcmp(e->sent[at].uid, uid) == 0 &&
-		now - e->sent[at].sent_ms < EVENT_REPEAT_MS)
+	if (is_repeated && !(is_recovery(reason) && has_problem(e, uid)))
 		return false;
-	if (full_ms - now > bucket_ms)
+	if (full_ms - now > burst * EVENT_REFILL_MS)
 		return false;
-	if (reason == EVENT_DEVICE_REPAIRED || reason == EVENT_NETWORK_RECOVERED)
+	if (is_recovery(reason))
 		forget_problems(e, uid);
 	e->full_ms = full_ms;
 	(void)snprintf(e->sent[at].uid, sizeof(e->sent[at].uid), "%s", uid);

@@ -74,6 +74,15 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     assert node.wait_event("DeviceRepaired")["regarding"]["name"] == "web"
     assert "inet 192.0.2.3/24" in pod.ip("address show net1")
 
+    def count_of_web(reason):
+        return sum(event["regarding"]["name"] == "web" for event in node.events(reason))
+
+    world.node.ip(f"link delete {UPLINK}")
+    wait_for(lambda: count_of_web("DeviceLost") == 2, 30, "the Event of the second loss")
+    world.cable(UPLINK, LAN)
+    world.node.ip(f"link set {UPLINK} up")
+    wait_for(lambda: count_of_web("DeviceRepaired") == 2, 30, "the Event of the second repair")
+
 
 def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
     """The operator divides its range. Without its configuration the node still frees the device."""

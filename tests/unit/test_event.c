@@ -38,15 +38,42 @@ START_TEST(same_thing_is_told_once)
 }
 END_TEST
 
-START_TEST(loss_after_a_repair_is_told)
+static const struct {
+	enum event_reason problem, recovery;
+} outages[] = {
+	{EVENT_DEVICE_LOST, EVENT_DEVICE_REPAIRED},
+	{EVENT_NO_CARRIER, EVENT_NETWORK_RECOVERED},
+	{EVENT_ROUTER_SILENT, EVENT_NETWORK_RECOVERED},
+	{EVENT_LEASE_LOST, EVENT_NETWORK_RECOVERED},
+	{EVENT_ADDRESS_CONFLICT, EVENT_NETWORK_RECOVERED},
+};
+
+START_TEST(each_outage_and_its_end_is_told_once)
 {
 	struct events e = {0};
 
-	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_LOST, START));
-	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_REPAIRED, START + 1));
-	ck_assert(event_admit(&e, "uid", EVENT_DEVICE_LOST, START + 2));
-	ck_assert(!event_admit(&e, "uid", EVENT_DEVICE_REPAIRED, START + 3));
-	ck_assert(!event_admit(&e, "uid", EVENT_DEVICE_LOST, START + 4));
+	ck_assert(event_admit(&e, "other", outages[_i].problem, START));
+	for (int round = 0; round < 3; round++) {
+		ck_assert(event_admit(&e, "uid", outages[_i].problem, START));
+		ck_assert(!event_admit(&e, "uid", outages[_i].problem, START));
+		ck_assert(event_admit(&e, "uid", outages[_i].recovery, START));
+		ck_assert(!event_admit(&e, "uid", outages[_i].recovery, START));
+	}
+	ck_assert(!event_admit(&e, "other", outages[_i].problem, START));
+}
+END_TEST
+
+START_TEST(flapping_link_ends_with_a_warning_and_leaves_room)
+{
+	struct events e = {0};
+	int n_problems = 0, n_recoveries = 0;
+
+	for (int round = 0; round < 100; round++) {
+		n_problems += event_admit(&e, "uid", EVENT_NO_CARRIER, START);
+		n_recoveries += event_admit(&e, "uid", EVENT_NETWORK_RECOVERED, START);
+	}
+	ck_assert_int_eq(n_problems, n_recoveries + 1);
+	ck_assert_int_eq(burst(&e, 100, START, "other"), 5);
 }
 END_TEST
 
@@ -84,7 +111,8 @@ int main(void)
 	TCase *tcase = tcase_create("event");
 
 	tcase_add_test(tcase, same_thing_is_told_once);
-	tcase_add_test(tcase, loss_after_a_repair_is_told);
+	tcase_add_loop_test(tcase, each_outage_and_its_end_is_told_once, 0, ARRAY_SIZE(outages));
+	tcase_add_test(tcase, flapping_link_ends_with_a_warning_and_leaves_room);
 	tcase_add_test(tcase, burst_is_bounded_and_fills_again);
 	tcase_add_test(tcase, refused_ones_do_not_count);
 	suite_add_tcase(suite, tcase);
