@@ -545,6 +545,18 @@ static void find_right_places(const struct decoder *d, const struct mp_path *at,
 	}
 }
 
+/* Appends " or NAME" for each field whose name begins with this word, as rangeStart does with range. */
+static void find_longer_names(const struct rec_desc *desc, struct mp_text word, struct buf *to)
+{
+	for (size_t i = 0; i < desc->n_fields; i++) {
+		const char *name = rec_field_at(desc, i)->name;
+
+		if (strlen(name) > word.len && memcmp(name, word.v, word.len) == 0 &&
+			name[word.len] >= 'A' && name[word.len] <= 'Z')
+			buf_printf(to, " or %s", name);
+	}
+}
+
 static int refuse_unknown(
 	const struct decoder *d, const struct mp_path *at, const struct rec_desc *desc)
 {
@@ -564,9 +576,13 @@ static int refuse_unknown(
 	}
 	if (find_field(desc, at->key, 0, true) == desc->n_fields) /* else only its case is wrong */
 		find_right_places(d, at, &places);
-	if (places.len > 0) /* one wrong letter is as likely as a wrong level */
-		return fail(d, at, "is not a field of %s; did you mean %s%s?", desc->name,
-			best_distance == 1 ? nearest : "", places.data + (best_distance == 1 ? 0 : strlen(" or ")));
+	if (places.len > 0) {
+		if (best_distance == 1) /* one wrong letter is as likely as a wrong level */
+			buf_printf(&names, " or %s", nearest);
+		find_longer_names(desc, at->key, &names);
+		buf_printf(&names, "%s", places.data);
+		return fail(d, at, "is not a field of %s; did you mean %s?", desc->name, names.data + strlen(" or "));
+	}
 	put_field_names(&names, desc);
 	return fail(d, at, "is not a field of %s; these are: %s%s%s%s", desc->name,
 		names.data ? names.data : "none", nearest ? "; did you mean " : "",

@@ -56,6 +56,11 @@ MISPLACED = [
         {"spec.pools[0].limits[].addressPools", "spec.addressPools"},
     ),
     (beside("- name: lan", "drivers: [a]", 6), {"driver", "spec.pools[0].filter.drivers"}),
+    # also the first word of fields at its own level
+    (
+        beside("gateway: 192.168.1.1", "range: 192.168.1.200-209", 10),
+        {"rangeStart", "rangeEnd", "spec.networks[].range"},
+    ),
 ]
 
 
