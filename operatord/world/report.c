@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "common/base/shorten.h"
 #include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
@@ -17,7 +18,7 @@
 
 static char *bounded_text(const char *text, size_t max_bytes)
 {
-	char *copy = xmemdup0(text, strnlen(text, max_bytes));
+	char *copy = str_shorten(text, max_bytes);
 
 	str_sanitize(copy);
 	return copy;
@@ -156,20 +157,22 @@ static char *cause_of(const json_t *object, enum report report)
 		     *lost = find_lost_network(status);
 	const json_t *condition =
 		find_condition(status, report == REPORT_REFUSED ? "Accepted" : "Applied");
+	cleanup_free char *text = NULL;
 	char *cause;
 
 	if (is_stale(object))
 		return xstrdup("it has not reported yet; check that netclaim runs there");
 	if (!condition || report == REPORT_APPLIED || report == REPORT_NONE)
 		return NULL;
-	if (report == REPORT_LOST_NETWORK)
+	if (report == REPORT_LOST_NETWORK) {
+		text = str_shorten(text_at(lost, "problem"), MAX_CAUSE);
 		cause = xasprintf(
-			"%.*s: %.*s; undo the change of the network or of the node's labels, or give the network a nodeSelector without this node",
-			MAX_NAME, text_at(lost, "name"), MAX_CAUSE, text_at(lost, "problem"));
-	else
-		cause = xasprintf("%.*s: %.*s%s", MAX_NAME, text_at(condition, "reason"),
-			MAX_CAUSE, text_at(condition, "message"),
-			strlen(text_at(condition, "message")) > MAX_CAUSE ? "..." : "");
+			"%.*s: %s; undo the change of the network or of the node's labels, or give the network a nodeSelector without this node",
+			MAX_NAME, text_at(lost, "name"), text);
+	} else {
+		text = str_shorten(text_at(condition, "message"), MAX_CAUSE);
+		cause = xasprintf("%.*s: %s", MAX_NAME, text_at(condition, "reason"), text);
+	}
 	str_sanitize(cause);
 	return cause;
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prints a summary in at most 24 lines, whatever the size of the cluster. What has a problem comes first. */
+#include "common/base/shorten.h"
 #include "common/record/json_member.h"
 #include "statctl/output/results.h"
 #include "statctl/output/table.h"
@@ -16,18 +17,6 @@ struct network_row {
 	char *nodes, *problem;
 	struct rec_int n_free, n_waiting;
 };
-
-/* The caller frees the result. */
-static char *shortened(const char *text)
-{
-	size_t len = strlen(text);
-
-	if (len <= MAX_PROBLEM)
-		return xstrdup(text);
-	for (len = MAX_PROBLEM - strlen("..."); ((unsigned char)text[len] & 0xc0) == 0x80;)
-		len--;
-	return xasprintf("%.*s...", (int)len, text);
-}
 
 static void print_part(const char *label, const json_t *part)
 {
@@ -75,7 +64,7 @@ static struct network_row row_of(const json_t *network)
 		.nodes = xasprintf("%d/%d",
 			(int)json_integer_value(json_object_get(network, "offering")),
 			(int)json_integer_value(json_object_get(network, "selected"))),
-		.problem = shortened(text_at(network, "problem")),
+		.problem = str_shorten(text_at(network, "problem"), MAX_PROBLEM),
 		.n_free = {json_integer_value(n_free), n_free != NULL},
 		.n_waiting = {json_integer_value(json_object_get(network, "podsWaiting")),
 			true},
@@ -117,7 +106,7 @@ static void print_pod_problems(const json_t *problems)
 	if (json_array_size(problems) > 0)
 		output_blank();
 	JSON_FOR_EACH_AT (i, each, problems) {
-		cleanup_free char *problem = shortened(text_at(each, "problem"));
+		cleanup_free char *problem = str_shorten(text_at(each, "problem"), MAX_PROBLEM);
 
 		if (i < MAX_PODS)
 			output_line(TINT_NONE, "pod %s: %s", text_at(each, "pod"), problem);

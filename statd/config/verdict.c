@@ -3,24 +3,15 @@
 
 #include <string.h>
 
+#include "common/base/shorten.h"
 #include "common/base/util.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 
-/* Shortens the text between two characters. */
 static char *fit(const char *message)
 {
-	size_t len = strlen(message);
-	char *text;
+	char *text = str_shorten(message, VERDICT_MAX_MESSAGE);
 
-	if (len > VERDICT_MAX_MESSAGE) {
-		len = VERDICT_MAX_MESSAGE - strlen("...");
-		while (len > 0 && ((unsigned char)message[len] & 0xc0) == 0x80)
-			len--;
-		text = xasprintf("%.*s...", (int)len, message);
-	} else {
-		text = xstrdup(message);
-	}
 	str_sanitize(text);
 	return text;
 }

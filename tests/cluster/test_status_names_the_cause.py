@@ -105,12 +105,27 @@ def test_refusal_of_a_pod_names_the_network(real_node, played, world):
 
 
 @pytest.mark.needs_root
-def test_new_network_of_which_no_pod_starts_fails_the_test(real_node, played, world, rundir):
+def test_new_network_of_which_no_pod_starts_fails_the_test(
+    real_node, played, world, rundir, plugin
+):
     start(real_node, played, world, LAN)
     played.configure(LAN, STORAGE | {"mtu": 9000})
     played.wait_status("Complete", "no pod can start: mtu: 9000 is more than")
+    assert f"storage: fails on {real_node.node}: no pod can start: mtu" in plugin("networks")
     tested = run_test_of_chart(played, rundir)
     assert tested.returncode == 1 and "mtu: 9000" in tested.stdout + tested.stderr
+
+
+def test_long_cause_is_shortened_visibly(played, plugin):
+    machine = played.join("a")
+    roll_out(played, LAN)
+    machine.links = ()
+    machine.once_offered = {"offeredWith": "00000000", "problem": "a" + "€" * 100}
+    played.configure(LAN | {"count": 9})
+    played.wait_status("Stopped", "has lost a network")
+    shown = plugin("networks")
+    end = r"\u20ac..."  # the plugin escapes a node's characters that are not ASCII
+    assert f"{end}; undo the change" in shown and shown.rstrip().endswith(end)
 
 
 @pytest.mark.parametrize("code", ["not-connected", "not-registered"])
