@@ -304,9 +304,8 @@ static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 }
 
 /* Looks for a dip of the parent's MTU that happened before this process started, or while the kernel dropped its reports.
- * A child's MTU below IPV6_MTU_MIN counts as such a dip. A higher MTU may be the pod's own choice, and stays. The MTU of an
- * ipvlan rises with its parent's, so the only trace there is a missing IPv6 address: an ipvlan loses IPv6 if it comes up
- * during the dip. */
+ * A child's MTU below IPV6_MTU_MIN counts as such a dip. A higher MTU may be the pod's own choice, and stays. An ipvlan
+ * loses IPv6 if it is set up during the dip. Its MTU rises with its parent's, so the only trace is a missing IPv6 address. */
 static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, struct child *c,
 	const struct link_info *link)
 {
@@ -348,7 +347,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	} else {
 		free(ret->impaired); /* a lost route of hostAccess usually has the same cause */
 		ret->impaired = xasprintf(
-			"the MTU of its parent %s is too small for IPv6, which needs %d",
+			"the interface cannot use IPv6 properly, because the MTU of its parent %s is less than %d",
 			c->parent, IPV6_MTU_MIN);
 	}
 }

@@ -358,7 +358,7 @@ When the parent of a VLAN child goes down, the kernel deletes the child's routes
 back when the parent is up again.
 
 When the parent's MTU falls below 1280, the kernel deletes the child's IPv6 addresses, routes and
-sysctls. An ipvlan loses them only if it comes up meanwhile.
+sysctls. An ipvlan loses them only if its link goes from down to up while the MTU is that small.
 IPv4 keeps working. A child whose parameters give it IPv6 addresses, routes, neighbors or
 _addrGenMode_ has the problem _impaired_ until the MTU is large enough again. netclaim then repairs it like a lost child,
 which interrupts IPv4 briefly. Any other child stays up. It has the kernel's default IPv6 sysctls for

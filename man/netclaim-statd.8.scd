@@ -278,11 +278,11 @@ NodeConfig and the ResourceSlices.
 In a cluster, statd sends these Events. The pod gets the Event, unless the entry names the claim. statd sends
 the same Event at most once in five minutes, unless the Event reports a further change of the
 configuration. A problem that returns after _DeviceRepaired_ or _NetworkRecovered_ gets its Event again,
-and so does its end.
+and the next recovery is reported too. After a restart, statd may repeat an Event.
 
-statd sends at most 20 Events in a burst, and then one every ten seconds. It drops the others. A repeated
-recovery is already dropped after 15, so that a flapping link leaves room for other Events. The claim's
-conditions always show the present state.
+statd sends at most 20 Events in a burst, and then one every ten seconds. Repeated recoveries cannot use the
+last five Events of a burst, so that a flapping link leaves room for other Events. statd drops the Events
+above these limits, and those that do not reach the API server. It does retry updates of the claim's conditions.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
@@ -343,7 +343,7 @@ _LeftoverFreed_ (Warning)
 	statd frees a device that an interrupted prepare has left on the host. The claim gets the Event.
 
 _NetworkRecovered_ (Normal)
-	The pod has a carrier, a router or a lease again, or an address conflict is over.
+	The pod has a carrier, a router or a lease again, or an address conflict or impairment is over.
 
 _NoCarrier_ (Warning)
 	The pod's device has no carrier.

@@ -20,7 +20,7 @@
 static void tell(
 	struct goal *g, const struct alloc_row *row, enum event_reason reason, const char *note)
 {
-	log_record(reason == EVENT_DEVICE_REPAIRED ? LOG_INFO : LOG_WARN,
+	log_record(event_is_recovery(reason) ? LOG_INFO : LOG_WARN,
 		FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid),
 			F("device", row->device_name)),
 		"%s", note);
@@ -87,6 +87,10 @@ static void set_impaired(struct goal *g, struct allocation *a, const char *why)
 		cleanup_free char *note = row_note(&row, why);
 
 		tell(g, &row, EVENT_DEVICE_IMPAIRED, note);
+	} else if (!why && problem_find(&row, PROBLEM_IMPAIRED)) {
+		cleanup_free char *note = row_note(&row, "the device is no longer impaired");
+
+		tell(g, &row, EVENT_NETWORK_RECOVERED, note);
 	}
 	if (problem_set(&row, PROBLEM_IMPAIRED, why))
 		allocation_changes_status(a, STATUS_DELAY_MS);

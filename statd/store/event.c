@@ -63,7 +63,7 @@ static size_t find_sent(const struct events *e, const char *uid, enum event_reas
 	return oldest;
 }
 
-static bool is_recovery(enum event_reason reason)
+bool event_is_recovery(enum event_reason reason)
 {
 	return reason == EVENT_DEVICE_REPAIRED || reason == EVENT_NETWORK_RECOVERED;
 }
@@ -73,12 +73,13 @@ static bool is_problem_of(const struct events *e, size_t i, const char *uid)
 {
 	const enum event_reason reason = e->sent[i].reason;
 
-	return e->sent[i].sent_ms && strcmp(e->sent[i].uid, uid) == 0 && !is_recovery(reason) &&
+	return e->sent[i].sent_ms && strcmp(e->sent[i].uid, uid) == 0 && !event_is_recovery(reason) &&
 	       (str_equal(reasons[reason].action, "Verify") || reason == EVENT_LEASE_LOST ||
 		       reason == EVENT_ADDRESS_CONFLICT);
 }
 
-static bool has_problem(const struct events *e, const char *uid)
+/* Whether a problem's Event was sent since the object's last recovery. */
+static bool has_sent_problem(const struct events *e, const char *uid)
 {
 	for (size_t i = 0; i < EVENT_REMEMBERED; i++)
 		if (is_problem_of(e, i, uid))
@@ -102,11 +103,11 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
 	const uint64_t burst = is_repeated ? EVENT_BURST - RESERVED_EVENTS : EVENT_BURST;
 	const uint64_t full_ms = MAX(e->full_ms, now) + EVENT_REFILL_MS;
 
-	if (is_repeated && !(is_recovery(reason) && has_problem(e, uid)))
+	if (is_repeated && !(event_is_recovery(reason) && has_sent_problem(e, uid)))
 		return false;
 	if (full_ms - now > burst * EVENT_REFILL_MS)
 		return false;
-	if (is_recovery(reason))
+	if (event_is_recovery(reason))
 		forget_problems(e, uid);
 	e->full_ms = full_ms;
 	(void)snprintf(e->sent[at].uid, sizeof(e->sent[at].uid), "%s", uid);

@@ -56,13 +56,14 @@ enum event_reason {
 	EVENT_NO_CARRIER,
 	/* The network's router answers the node, but not the pod. */
 	EVENT_ROUTER_SILENT,
-	/* The pod has a carrier, a router or a lease again, or an address conflict is over. */
+	/* The pod has a carrier, a router or a lease again, or an address conflict or impairment is over. */
 	EVENT_NETWORK_RECOVERED,
 	EVENT_REASON_MAX
 };
 
 /* Limits, so that a node with many problems does not flood the cluster: EVENT_BURST at once, then
- * one every EVENT_REFILL_MS, and the same reason for the same object once in EVENT_REPEAT_MS. */
+ * one every EVENT_REFILL_MS, and the same reason for the same object once in EVENT_REPEAT_MS,
+ * unless a problem has ended and returned. */
 #define EVENT_BURST	 20
 #define EVENT_REFILL_MS	 10000
 #define EVENT_REPEAT_MS	 300000
@@ -79,6 +80,7 @@ struct events {
 	} sent[EVENT_REMEMBERED];
 };
 
+bool event_is_recovery(enum event_reason reason);
 /* Whether an event may be sent now; if so it counts as sent. Changes only *e. */
 bool event_admit(struct events *e, const char *uid, enum event_reason reason, uint64_t now);
 

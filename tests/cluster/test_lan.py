@@ -117,3 +117,34 @@ def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
     node.wait_published()
     node.hook.call("claim.unprepare", node.ref(claim), timeout=60)
     assert node.rows() == []
+
+
+def test_each_impairment_and_its_end_gets_an_event(operator, cluster, procs, rundir, world):
+    """hostAccess works only while the node has an address on the parent."""
+    (rundir / "node").mkdir()
+    node = ClusterNetclaim(procs, rundir / "node", cluster)
+    network = {"name": "lan", "count": 1, "parent": UPLINK, "hostAccess": True}
+    addresses = {"subnet": LAN_SUBNETS[0], "range": "192.0.2.200"}
+    operator.make_config("all", spec={"networks": [network | addresses]})
+    operator.start()
+    node.start_statd("--prepare-wait", "30")
+    node.start_netnsd(via=world.node.inside())
+    node.start_macvlan(via=world.node.inside())
+    node.wait_published("lan-0")
+    node.wait_peer("netnsd", "connected", 30)
+    node.template("lan", "lan")
+    claim = node.pod_with_claim("web", "lan")
+    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    sandbox = {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "web"}
+    pod = world.pod()
+    node.hook.call("pod.attach", sandbox, [pod.fd], timeout=30)
+
+    def wait_count(reason, count):
+        wait_for(lambda: len(node.events(reason)) == count, 10, f"{reason} number {count}")
+
+    own = world.node.ip(f"-4 -brief address show {UPLINK}").split()[2]
+    for count in (1, 2):
+        world.node.ip(f"address delete {own} dev {UPLINK}")
+        wait_count("DeviceImpaired", count)
+        world.node.ip(f"address add {own} dev {UPLINK}")
+        wait_count("NetworkRecovered", count)

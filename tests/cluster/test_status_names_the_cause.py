@@ -111,7 +111,7 @@ def test_new_network_of_which_no_pod_starts_fails_the_test(
     start(real_node, played, world, LAN)
     played.configure(LAN, STORAGE | {"mtu": 9000})
     played.wait_status("Complete", "no pod can start: mtu: 9000 is more than")
-    assert f"storage: fails on {real_node.node}: no pod can start: mtu" in plugin("networks")
+    assert f"storage: not working on {real_node.node}: no pod can start: mtu" in plugin("networks")
     tested = run_test_of_chart(played, rundir)
     assert tested.returncode == 1 and "mtu: 9000" in tested.stdout + tested.stderr
 

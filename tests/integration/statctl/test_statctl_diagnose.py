@@ -180,7 +180,7 @@ def test_mtu_that_is_too_small_for_ipv6(node, world, more):
     with web(node, NETWORK | {"ranges": [{"subnet": "2001:db8:1::/64"} | addresses]} | more):
         world.node.ip(f"link set {UPLINK} mtu 1000")
         wait_for(lambda: "impaired" in kinds(node))
-        assert "is too small for IPv6, which needs 1280" in cause(node)
+        assert "cannot use IPv6 properly, because the MTU of its parent" in cause(node)
         assert "delete the pod" not in node.run_statctl("diagnose", "default/web").stdout
 
 
