@@ -84,26 +84,37 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     wait_for(lambda: count_of_web("DeviceRepaired") == 2, 30, "the Event of the second repair")
 
 
-def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
+@pytest.fixture
+def prepare_web(operator, cluster, procs, rundir, world):
+    """Starts a node with the network lan, and returns it with the prepared claim of the pod web."""
+
+    def prepare(network):
+        (rundir / "node").mkdir()
+        node = ClusterNetclaim(procs, rundir / "node", cluster)
+        operator.make_config("all", spec={"networks": [network]})
+        operator.start()
+        node.start_statd("--prepare-wait", "30")
+        node.start_netnsd(via=world.node.inside())
+        node.start_macvlan(via=world.node.inside())
+        node.wait_published("lan-0")
+        node.wait_peer("netnsd", "connected", 30)
+        node.template("lan", "lan")
+        claim = node.pod_with_claim("web", "lan")
+        node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+        return node, claim
+
+    return prepare
+
+
+def test_network_of_a_cluster(operator, cluster, prepare_web):
     """The operator divides its range. Without its configuration the node still frees the device."""
-    (rundir / "node").mkdir()
-    node = ClusterNetclaim(procs, rundir / "node", cluster)
     network = {
         "name": "lan",
         "count": 1,
         "subnet": LAN_SUBNETS[0],
         "range": "192.0.2.200-192.0.2.250",
     }
-    operator.make_config("all", spec={"networks": [network]})
-    operator.start()
-    node.start_statd("--prepare-wait", "30")
-    node.start_netnsd(via=world.node.inside())
-    node.start_macvlan(via=world.node.inside())
-    node.wait_published("lan-0")
-    node.wait_peer("netnsd", "connected", 30)
-    node.template("lan", "lan")
-    claim = node.pod_with_claim("web", "lan")
-    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    node, claim = prepare_web(network)
     assert node.rows()[0]["Config"]["interface"]["addresses"] == [{"address": "192.0.2.200/24"}]
 
     wrong = network | {"range": "192.0.3.1-192.0.3.9"}
@@ -119,22 +130,11 @@ def test_network_of_a_cluster(operator, cluster, procs, rundir, world):
     assert node.rows() == []
 
 
-def test_each_impairment_and_its_end_gets_an_event(operator, cluster, procs, rundir, world):
+def test_each_impairment_and_its_end_gets_an_event(prepare_web, world):
     """hostAccess works only while the node has an address on the parent."""
-    (rundir / "node").mkdir()
-    node = ClusterNetclaim(procs, rundir / "node", cluster)
     network = {"name": "lan", "count": 1, "parent": UPLINK, "hostAccess": True}
     addresses = {"subnet": LAN_SUBNETS[0], "range": "192.0.2.200"}
-    operator.make_config("all", spec={"networks": [network | addresses]})
-    operator.start()
-    node.start_statd("--prepare-wait", "30")
-    node.start_netnsd(via=world.node.inside())
-    node.start_macvlan(via=world.node.inside())
-    node.wait_published("lan-0")
-    node.wait_peer("netnsd", "connected", 30)
-    node.template("lan", "lan")
-    claim = node.pod_with_claim("web", "lan")
-    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    node, claim = prepare_web(network | addresses)
     sandbox = {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "web"}
     pod = world.pod()
     node.hook.call("pod.attach", sandbox, [pod.fd], timeout=30)
