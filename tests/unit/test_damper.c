@@ -73,6 +73,26 @@ START_TEST(lasting_fault_costs_nothing)
 }
 END_TEST
 
+START_TEST(link_that_stays_down_no_longer_flaps)
+{
+	struct port p = {.is_good = true};
+
+	for (unsigned i = 0; i < 7; i++)
+		report(&p, i % 2, 1000 + i);
+	for (uint64_t now = 1010; now < 40000; now += 10) {
+		ck_assert(now > 30000 || damper_flaps(&p.damper));
+		pass(&p, now);
+	}
+	ck_assert_str_eq(damper_carrier_text(&p.damper), "has no carrier");
+	ck_assert_uint_eq(p.look_ms, 0);
+
+	/* the fault outlasts its cause, so the message must not say that the carrier is missing */
+	report(&p, true, 40000);
+	ck_assert_uint_ne(p.look_ms, 0);
+	ck_assert(p.damper.is_bad && damper_flaps(&p.damper));
+}
+END_TEST
+
 START_TEST(reset_of_an_adapter_is_no_fault)
 {
 	struct port p = {.is_good = true};
@@ -111,6 +131,7 @@ int main(void)
 
 	tcase_add_loop_test(tcase, flaps_are_one_fault, 0, ARRAY_SIZE(periods_ms));
 	tcase_add_test(tcase, lasting_fault_costs_nothing);
+	tcase_add_test(tcase, link_that_stays_down_no_longer_flaps);
 	tcase_add_test(tcase, reset_of_an_adapter_is_no_fault);
 	tcase_add_test(tcase, fault_lasts_while_its_manager_restarts);
 	suite_add_tcase(suite, tcase);
