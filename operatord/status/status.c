@@ -51,20 +51,23 @@ static void set_condition(
 	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
 }
 
-/* The node, its state and the cause; the caller frees it. */
-static char *describe_node(const struct row *row, const char *state)
+/* The node, its state and the cause; the caller frees it. is_overdue: a healthy node would have reported by now. */
+static char *describe_node(const struct row *row, const char *state, bool is_overdue)
 {
 	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
 
+	if (!cause && row->status.is_stale && is_overdue)
+		cause = "it has not reported yet; check that netclaim runs there";
 	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
 }
 
 static char *obstacle_text(const struct row *row)
 {
 	if (row->report == REPORT_LOST_NETWORK)
-		return describe_node(row, "has lost a network by this change");
-	return describe_node(row, row->report == REPORT_REFUSED ? "refuses the configuration"
-								: "does not run the configuration in time");
+		return describe_node(row, "has lost a network by this change", false);
+	if (row->report == REPORT_REFUSED)
+		return describe_node(row, "refuses the configuration", false);
+	return describe_node(row, "does not run the configuration in time", true);
 }
 
 char *status_explain_unstorable(const struct config *c)
@@ -97,9 +100,9 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 	} else if (!rollout_is_complete(c)) {
 		wanted.reason = "InProgress";
 		if (c->awaited)
-			*ret_text = describe_node(c->awaited, "is applying the configuration");
+			*ret_text = describe_node(c->awaited, "is applying the configuration", c->awaited->is_silent);
 		else if (c->degraded)
-			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node");
+			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node", true);
 	} else {
 		wanted.status = "True";
 		wanted.reason = "Complete";

@@ -160,9 +160,7 @@ static char *cause_of(const json_t *object, enum report report)
 	cleanup_free char *text = NULL;
 	char *cause;
 
-	if (is_stale(object))
-		return xstrdup("it has not reported yet; check that netclaim runs there");
-	if (!condition || report == REPORT_APPLIED || report == REPORT_NONE)
+	if (is_stale(object) || !condition || report == REPORT_APPLIED || report == REPORT_NONE)
 		return NULL;
 	if (report == REPORT_LOST_NETWORK) {
 		text = str_shorten(text_at(lost, "problem"), MAX_CAUSE);

@@ -387,8 +387,9 @@ def test_rollout_stops_at_the_first_refusal(netclaim):
     netclaim.wait_rollout("c1", "Complete", selected=6, updated=6, applied=6)
 
     netclaim.patch(f"{CONFIGS}/c1", {"spec": {"spec": spec_of("bad")}})
-    netclaim.wait_rollout("c1", "InProgress", updated=2, applied=0)
+    condition = netclaim.wait_rollout("c1", "InProgress", updated=2, applied=0)
     changed = [node for node, pool in netclaim.owners().items() if pool == "bad"]
+    assert condition["message"] == f"node {min(changed)} is applying the configuration"
     netclaim.report(changed[0], accepted=False, message='pool "bad" is bad')
     netclaim.wait_rollout("c1", "Stopped", f'node {changed[0]} refuses the configuration: Invalid: pool "bad" is bad', refused=1)
     netclaim.report(changed[1])
@@ -418,7 +419,8 @@ def test_rollout_stops_at_a_node_that_takes_too_long(netclaim):
     netclaim.report("n2")
     netclaim.wait_rollout("c1", "Complete", applied=2)
     netclaim.patch(f"{CONFIGS}/c1", {"spec": {"spec": spec_of("new")}})
-    netclaim.wait_rollout("c1", "Stopped", "does not run the configuration in time", updated=1, applied=0)
+    condition = netclaim.wait_rollout("c1", "Stopped", "does not run the configuration in time", updated=1, applied=0)
+    assert condition["message"].endswith("check that netclaim runs there")
     [slow] = [node for node, pool in netclaim.owners().items() if pool == "new"]
     netclaim.report(slow)
     netclaim.wait_owners(n1="new", n2="new")
