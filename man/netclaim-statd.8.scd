@@ -282,7 +282,10 @@ and the next recovery is reported too. After a restart, statd may repeat an Even
 
 statd sends at most 20 Events in a burst, and then one every ten seconds. Repeated recoveries cannot use the
 last five Events of a burst, so that a flapping link leaves room for other Events. statd drops the Events
-above these limits, and those that do not reach the API server. It does retry updates of the claim's conditions.
+above these limits.
+
+While the API server is unreachable or overloaded, statd keeps up to 128 Events in memory, and drops older
+Events for newer ones. It sends them later, in order and with their original times.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

@@ -494,6 +494,10 @@ void kube_free(struct kube *kube)
 		kube_error_set(&error, ERR_UNAVAILABLE, "the client was closed");
 		complete(kube->transfers, &error);
 	}
+	if (kube->events) {
+		json_decref(kube->events->objects);
+		uv_close((uv_handle_t *)&kube->events->retry, kube_freed);
+	}
 	/* one that is held is freed when it is released */
 	for (link = kube->links; link; link = next) {
 		next = link->next;

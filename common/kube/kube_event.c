@@ -1,36 +1,126 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/kube/kube_event.h"
 
-#include "common/base/log.h"
-#include "common/base/util.h"
+#include <inttypes.h>
 
-static void on_event_sent(
-	void *ctx UNUSED, const struct kube_error *error, const json_t *object UNUSED)
+#include "common/base/log.h"
+#include "common/base/random.h"
+#include "common/base/util.h"
+#include "common/kube/kube_internal.h"
+
+#define MAX_QUEUED      128
+#define MAX_NAME_PREFIX 230 /* a name has at most 253 bytes, of which the suffix takes 20 */
+
+/* The client chooses the name, so that a retry after a lost answer creates no second Event. The name has the time,
+ * because the server lists Events by name. */
+static char *make_name(const char *object_name, int64_t time_ms)
 {
-	if (error)
-		LOG(DEBUG, FIELDS(F("err", error->err.message)),
-			"the API server did not accept an event");
+	cleanup_free char *prefix = xasprintf("%s.", object_name);
+
+	return xasprintf("%.*s%012" PRIx64 "%08" PRIx32, MAX_NAME_PREFIX, prefix,
+		(uint64_t)time_ms, (uint32_t)random_u64());
 }
 
-struct kube_call *event_send(
-	struct kube *kube, const struct event *event, kube_cb *cb, void *ctx)
+static json_t *make_object(const struct event *event)
 {
 	const char *namespace = event->namespace ? event->namespace : "default";
-	cleanup_free char *path =
-		kube_path("events.k8s.io/v1", namespace, "events", NULL, NULL);
-	cleanup_free char *micro = NULL;
-	json_auto_t *object = NULL;
+	const int64_t time_ms = wall_ms();
+	cleanup_free char *name = make_name(event->name, time_ms), *micro = NULL;
 	char now[RFC3339_SIZE];
 
-	(void)rfc3339_format(wall_ms(), true, now);
+	(void)rfc3339_format(time_ms, true, now);
 	micro = xasprintf("%.*s000Z", (int)strlen(now) - 1, now); /* MicroTime has six digits */
-	object = json_pack("{ss ss s{ss+ ss} ss ss ss ss ss ss ss s{ss ss ss* ss ss}}",
-		"apiVersion", "events.k8s.io/v1", "kind", "Event", "metadata", "generateName",
-		event->name, "-", "namespace", namespace, "eventTime", micro, "type",
+	return json_pack("{ss ss s{ss ss} ss ss ss ss ss ss ss s{ss ss ss* ss ss}}",
+		"apiVersion", "events.k8s.io/v1", "kind", "Event", "metadata", "name", name,
+		"namespace", namespace, "eventTime", micro, "type",
 		event->is_warning ? "Warning" : "Normal", "reason", event->reason, "action",
 		event->action, "note", event->note, "reportingController", event->controller,
 		"reportingInstance", event->instance, "regarding", "apiVersion",
 		event->api_version, "kind", event->kind, "namespace", event->namespace, "name",
 		event->name, "uid", event->uid);
-	return kube_create(kube, path, object, cb ? cb : on_event_sent, ctx);
+}
+
+static struct kube_call *create_object(
+	struct kube *kube, const json_t *object, kube_cb *cb, void *ctx)
+{
+	const json_t *namespace =
+		json_object_get(json_object_get(object, "metadata"), "namespace");
+	cleanup_free char *path = kube_path(
+		"events.k8s.io/v1", json_string_value(namespace), "events", NULL, NULL);
+
+	return kube_create(kube, path, object, cb, ctx);
+}
+
+struct kube_call *event_send(
+	struct kube *kube, const struct event *event, kube_cb *cb, void *ctx)
+{
+	json_auto_t *object = make_object(event);
+
+	return create_object(kube, object, cb, ctx);
+}
+
+/* --- the queue ---------------------------------------------------------------------------- */
+
+static kube_cb on_event_sent;
+
+static void send_first(struct event_queue *queue)
+{
+	const json_t *first = json_array_get(queue->objects, 0);
+
+	if (!first || queue->is_sending || queue->kube->closing)
+		return;
+	(void)uv_timer_stop(&queue->retry);
+	queue->is_sending = true;
+	(void)create_object(queue->kube, first, on_event_sent, queue);
+}
+
+static void on_retry(uv_timer_t *timer)
+{
+	send_first(timer->data);
+}
+
+/* Status 500 is final: a broken webhook of one namespace causes it, and must not hold up the other Events. */
+static bool is_transient(const struct kube_error *error)
+{
+	return error->status == 0 || error->status == 429 || error->status > 500;
+}
+
+static void on_event_sent(
+	void *ctx, const struct kube_error *error, const json_t *object UNUSED)
+{
+	struct event_queue *queue = ctx;
+
+	queue->is_sending = false;
+	if (error)
+		LOG(DEBUG, FIELDS(F("err", error->err.message)),
+			"the API server did not accept an event");
+	if (error && is_transient(error)) {
+		(void)uv_timer_start(&queue->retry, on_retry,
+			kube_backoff_ms(queue->n_failures++, error->retry_after_ms), 0);
+		return;
+	}
+	queue->n_failures = 0;
+	(void)json_array_remove(queue->objects, 0);
+	send_first(queue);
+}
+
+static struct event_queue *queue_of(struct kube *kube)
+{
+	if (!kube->events) {
+		kube->events = NEW(struct event_queue, .kube = kube, .objects = json_array());
+		kube->events->retry.data = kube->events;
+		(void)uv_timer_init(kube->loop, &kube->events->retry);
+	}
+	return kube->events;
+}
+
+void event_enqueue(struct kube *kube, const struct event *event)
+{
+	struct event_queue *queue = queue_of(kube);
+
+	/* drops the second oldest Event, because the oldest may be on its way to the server */
+	if (json_array_size(queue->objects) == MAX_QUEUED)
+		(void)json_array_remove(queue->objects, 1);
+	(void)json_array_append_new(queue->objects, make_object(event));
+	send_first(queue);
 }

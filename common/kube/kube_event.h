@@ -14,6 +14,9 @@ struct event {
 	const char *note; /* UTF-8, at most 1 KiB */
 };
 
-/* cb may be NULL: then a failure is only logged. */
+/* Sends the Event after those that were queued before it. While the API server is unreachable or overloaded, the
+ * client keeps a limited number of Events and retries. An Event that the server refuses is only logged. */
+void event_enqueue(struct kube *kube, const struct event *event);
+/* Makes a single attempt, for a caller that handles failures itself. */
 struct kube_call *event_send(
 	struct kube *kube, const struct event *event, kube_cb *cb, void *ctx);

@@ -132,6 +132,15 @@ struct kube_link {
 	struct kube_link *prev, *next;
 };
 
+/* The Events that kube_event.c has not sent yet. */
+struct event_queue {
+	struct kube *kube;
+	json_t *objects; /* an array; only the first Event is being sent */
+	bool is_sending;
+	unsigned n_failures; /* of the first Event */
+	uv_timer_t retry;
+};
+
 struct kube {
 	uv_loop_t *loop;
 	const struct kube_access *access;
@@ -143,6 +152,7 @@ struct kube {
 	struct kube_link *links;
 	struct kube_transfer *transfers; /* in the order of their starts */
 	struct kube_watch *watches;
+	struct event_queue *events;  /* NULL until the first Event is queued */
 	struct kube_list *reporting; /* the list that calls back with its objects; NULL: none does */
 	size_t n_calls, n_on_wire;
 	struct kube_counts counts;

@@ -57,7 +57,7 @@ static void send_event(struct writer *w, const struct row *row, const char *reas
 		.controller = OPERATOR_FIELD_MANAGER, .instance = w->election->identity};
 
 	if (++w->n_events <= MAX_EVENTS)
-		(void)event_send(w->kube, &event, NULL, NULL);
+		event_enqueue(w->kube, &event);
 }
 
 static const char *note_of(const struct row *row)
@@ -269,7 +269,7 @@ static void tell_hidden_fields(struct writer *w, struct config *c)
 	why = c->hidden ? own_fields_explain(CLUSTER_KIND, c->name, c->hidden) : status_explain_unstorable(c);
 	note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
 	event.note = note;
-	(void)event_send(w->kube, &event, NULL, NULL);
+	event_enqueue(w->kube, &event);
 }
 
 /* A hash of all that the status depends on, beside the condition RolledOut. */

@@ -213,7 +213,7 @@ static void report_hidden(struct config_object *o)
 		.controller = "netclaim-statd", .instance = instance};
 
 	LOG(ERROR, NO_FIELDS, "%s", note);
-	(void)event_send(o->kube, &event, NULL, NULL);
+	event_enqueue(o->kube, &event);
 	if (!o->is_used)
 		o->owner->waiting(o->ctx, what);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Events are not essential: the kubelet, the runtime and the log have the same texts. So none is
- * repeated, and nothing waits for them. A table of recently sent events and a token bucket,
+ * Events are not essential: the kubelet, the runtime and the log have the same texts. So
+ * nothing waits for them. A table of recently sent events and a token bucket,
  * which is computed from the clock without a timer, limit their number.
  */
 #include "statd/store/event.h"
@@ -146,7 +146,7 @@ static void send_event(struct events *e, struct event event, enum event_reason r
 	event.reason = reasons[reason].reason;
 	event.action = reasons[reason].action;
 	event.note = note;
-	(void)event_send(e->kube, &event, NULL, NULL);
+	event_enqueue(e->kube, &event);
 }
 
 void event_claim(struct events *e, const struct claim_ref *claim, enum event_reason reason,

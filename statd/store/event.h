@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * Sends Events (events.k8s.io/v1) with problems of a pod or claim to its users. Failures are
- * ignored, because the log has the same texts. Without an API server these functions do nothing.
+ * Sends Events (events.k8s.io/v1) with problems of a pod or claim to its users.
+ * Without an API server these functions do nothing.
  */
 
 #include <stdbool.h>
