@@ -259,16 +259,18 @@ struct alloc_row {
 		pod_absent; /* the runtime has listed no sandbox of its pod, and started none since */
 	struct rec_bool
 		files_due; /* the files of the claim's containers lack something of this row */
+	struct rec_bool
+		is_of_limit; /* the scheduler made the claim for an extended resource; it ends with its pod */
 	struct rec_bool has_left; /* it has been in a sandbox of pod_uid that has ended since */
 	struct rec_int left_ms;   /* wall clock: then */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
-	struct rec_bool
-		is_of_limit; /* the scheduler made the claim for an extended resource; it ends with its pod, too */
 	char *note;                /* what its manager had to say when it was attached */
 	struct rec_int generation; /* of the claim as it was prepared */
-	struct rec_int ready_ms;   /* wall clock: prepared since */
+	struct rec_int ready_ms;   /* wall clock: prepared or repaired since */
 	/* Of its interface in the sandbox; wall clock: attached since. */
 	struct rec_int attached_ms;
+	struct rec_int carrier_ms;   /* wall clock: when its carrier last returned */
+	struct rec_int recovered_ms; /* the same for its router or its lease */
 	char *mac;
 	struct strlist addresses; /* "10.0.0.2/24" */
 	/* Pods that may have it, by UID, where it is not known which one: pod_uid is "" then. */
@@ -276,8 +278,6 @@ struct alloc_row {
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
-	struct rec_bool
-		is_lease_new; /* no pod has used it yet, so the first attach need not ask the server */
 	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
 	/* for statd/plan/claim_follow.h */
@@ -287,9 +287,11 @@ struct alloc_row {
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
 	struct udp_answers *answers; /* NULL: its link needs none */
+	struct address_probe *probe; /* NULL: no probe awaits an answer */
+	struct rec_bool
+		is_lease_new; /* no pod has used `leased` yet, so the first attach need not ask the server */
 	struct rec_bool
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
-	struct address_probe *probe;      /* NULL: no probe awaits an answer */
 	struct rec_bool lacks_host_route; /* note says why the node has no route to its link */
 };
 extern const struct rec_desc rec_alloc_row;

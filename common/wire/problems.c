@@ -116,11 +116,26 @@ static void set_columns(struct alloc_row *row)
 	row->lease_lost = (struct rec_bool){lease != NULL, lease != NULL};
 }
 
+/* These problems make a condition of the claim False, so their end is that condition's lastTransitionTime. */
+static void record_end(struct alloc_row *row, enum problem_kind kind, struct rec_int now)
+{
+	if (kind == PROBLEM_LOST && row->ready_ms.set)
+		row->ready_ms = now;
+	else if (kind == PROBLEM_NO_CARRIER)
+		row->carrier_ms = now;
+	else if (kind == PROBLEM_ROUTER_SILENT)
+		row->recovered_ms = now;
+}
+
 bool problem_set(struct alloc_row *row, enum problem_kind kind, const char *text)
 {
+	const struct rec_int now = {wall_ms(), true};
+
 	if (str_equal(problem_text(row, kind), text))
 		return false;
-	put_entry(row, kind, text, (struct rec_int){wall_ms(), true});
+	if (!text)
+		record_end(row, kind, now);
+	put_entry(row, kind, text, now);
 	set_columns(row);
 	return true;
 }

@@ -241,15 +241,18 @@ static const struct problem *find_outage(const struct alloc_row *row, bool bond_
 	return NULL;
 }
 
-/* NetworkReady is of a device with an interface: what the sandbox has. */
-static json_t *conditions_of(const struct alloc_row *row, bool has_interface, bool bond_has_carrier, int64_t now)
+/* NetworkReady is of a device with an interface: what the sandbox has.
+ * working_member: the member of the row's bond that has had its carrier longest; NULL: there is none. */
+static json_t *conditions_of(const struct alloc_row *row, bool has_interface, const struct alloc_row *working_member, int64_t now)
 {
+	const int64_t returned_ms = MAX((working_member ? working_member : row)->carrier_ms.v, row->recovered_ms.v);
+	const struct rec_int working_ms = {MAX(row->attached_ms.v, returned_ms), true};
 	cleanup_free char *of_member = describe_member(row->config);
 	cleanup_free char *failures = problems_describe(row, PROBLEM_LOST, PROBLEM_NOT_RESTORED);
 	cleanup_free char *notes = problems_describe(row, PROBLEM_IMPAIRED, PROBLEM_INCOMPLETE);
 	const struct problem *lost = problem_find(row, PROBLEM_LOST);
 	const char *outage_reason = NULL;
-	const struct problem *outage = find_outage(row, bond_has_carrier, &outage_reason);
+	const struct problem *outage = find_outage(row, working_member != NULL, &outage_reason);
 	json_t *list = json_array();
 
 	if (lost)
@@ -278,7 +281,7 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, bo
 		add_row_condition(list, row, "NetworkReady", false, outage_reason, outage->message, &outage->since_ms, now);
 	else if (row->attached_ms.set)
 		add_row_condition(list, row, "NetworkReady", true, "Attached", of_member ? of_member : "The pod has the interface",
-			&row->attached_ms, now);
+			&working_ms, now);
 	else if (row->has_left.v)
 		add_row_condition(list, row, "NetworkReady", false, "NotAttached",
 			failures ? failures : "The pod's sandbox has ended", &row->left_ms, now);
@@ -307,7 +310,7 @@ static json_t *network_data(const struct alloc_row *row, const char *if_name)
 }
 
 /* shown: the row that has its interface. */
-static int add_entry(const struct alloc_row *row, const struct alloc_row *shown, bool bond_has_carrier,
+static int add_entry(const struct alloc_row *row, const struct alloc_row *shown, const struct alloc_row *working_member,
 	const char *driver_name, int64_t now, json_t *list, struct err *err)
 {
 	const char *planned = row_if_name(shown);
@@ -321,7 +324,7 @@ static int add_entry(const struct alloc_row *row, const struct alloc_row *shown,
 
 	if (claim_data_encode(row, &d.data, err) < 0)
 		return -1;
-	d.conditions = conditions_of(row, if_name != NULL, bond_has_carrier, now);
+	d.conditions = conditions_of(row, if_name != NULL, working_member, now);
 	if (if_name)
 		d.network_data = network_data(shown, if_name);
 	(void)json_array_append_new(list, rec_encode(&rec_claim_device_status, &d));
@@ -337,15 +340,16 @@ int claim_status_entries(const struct alloc_row *const *rows, size_t n, const ch
 	json_auto_t *list = json_array();
 
 	for (size_t i = 0; i < n; i++) {
-		const struct alloc_row *shown = rows[i];
-		bool bond_has_carrier = false;
+		const struct alloc_row *shown = rows[i], *working_member = NULL;
 
 		for (size_t k = 0; k < n; k++) {
 			if (has_bond_of(rows[k], rows[i]))
 				shown = rows[k];
-			bond_has_carrier |= carries_bond_of(rows[k], rows[i]);
+			if (carries_bond_of(rows[k], rows[i]) &&
+				(!working_member || rows[k]->carrier_ms.v < working_member->carrier_ms.v))
+				working_member = rows[k];
 		}
-		if (add_entry(rows[i], shown, bond_has_carrier, driver_name, now, list, err) < 0)
+		if (add_entry(rows[i], shown, working_member, driver_name, now, list, err) < 0)
 			return -1;
 	}
 	*ret = take_ptr(list);

@@ -42,6 +42,8 @@ void lease_set_withheld(struct alloc_row *row, bool is_withheld)
 	rec_copy(&rec_device_config, &config, row->config);
 	config_learnt(&config)->is_withheld = (struct rec_bool){is_withheld, is_withheld};
 	follow_change(row, &config);
+	if (!is_withheld)
+		row->recovered_ms = (struct rec_int){wall_ms(), true};
 }
 
 /* why NULL: the address has a lease. */

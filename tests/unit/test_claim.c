@@ -715,6 +715,19 @@ static const struct {
 	{PROBLEM_OUTDATED, false, {"NoCarrier", "Attached"}},
 };
 
+/* Prepared and attached in 1970. */
+static void make_member(int number, const char *bond, struct alloc_row *ret)
+{
+	struct device_config *config = xcalloc(1, sizeof(*config));
+
+	rec_of(&rec_alloc_row, ALLOC_ROW("dummy0", "uid-1", "pod-1", ""), ret);
+	config->pod_if_name = xstrdup(bond);
+	config->bond = xcalloc(1, sizeof(*config->bond));
+	config->learnt = NEW(struct learnt, .member = {number, true});
+	ret->config = config;
+	ret->ready_ms = ret->attached_ms = (struct rec_int){1, true};
+}
+
 START_TEST(test_bond_needs_one_member_with_a_carrier)
 {
 	struct alloc_row members[2];
@@ -723,14 +736,7 @@ START_TEST(test_bond_needs_one_member_with_a_carrier)
 	struct err err = ERR_INIT;
 
 	for (int i = 0; i < 2; i++) {
-		struct device_config *config = xcalloc(1, sizeof(*config));
-
-		rec_of(&rec_alloc_row, ALLOC_ROW("dummy0", "uid-1", "pod-1", ""), &members[i]);
-		config->pod_if_name = xstrdup(i == 0 || bond_outages[_i].is_same_bond ? "net1" : "net2");
-		config->bond = xcalloc(1, sizeof(*config->bond));
-		config->learnt = NEW(struct learnt, .member = {i, true});
-		members[i].config = config;
-		members[i].attached_ms = (struct rec_int){1, true};
+		make_member(i, i == 0 || bond_outages[_i].is_same_bond ? "net1" : "net2", &members[i]);
 		(void)problem_set(&members[i], i == 0 ? PROBLEM_NO_CARRIER : bond_outages[_i].second, "a problem");
 	}
 	ck_assert_msg(claim_status_entries(rows, 2, DRIVER, 0, &written, &err) == 0, "%s", err.message);
@@ -738,6 +744,41 @@ START_TEST(test_bond_needs_one_member_with_a_carrier)
 		const json_t *network_ready = json_array_get(json_object_get(json_array_get(written, i), "conditions"), 1);
 
 		ck_assert_str_eq(json_string_value(json_object_get(network_ready, "reason")), bond_outages[_i].reasons[i]);
+		rec_fini(&rec_alloc_row, &members[i]);
+	}
+}
+END_TEST
+
+static const struct {
+	enum problem_kind ended; /* of the first member */
+	size_t n_members;
+	bool has_new_time[2]; /* Ready, NetworkReady */
+} recoveries[] = {
+	{PROBLEM_LOST, 1, {true, false}}, /* the attach that follows sets the other time */
+	{PROBLEM_NO_CARRIER, 1, {false, true}},
+	{PROBLEM_NO_CARRIER, 2, {false, false}},
+	{PROBLEM_ROUTER_SILENT, 2, {false, true}},
+	{PROBLEM_NO_LEASE, 1, {false, false}}, /* the pod has kept its address */
+	{PROBLEM_IMPAIRED, 1, {false, false}},
+};
+
+START_TEST(test_recovery_is_the_last_transition)
+{
+	struct alloc_row members[2];
+	const struct alloc_row *rows[] = {&members[0], &members[1]};
+	json_auto_t *written = NULL;
+	struct err err = ERR_INIT;
+
+	for (int i = 0; i < 2; i++)
+		make_member(i, "net1", &members[i]);
+	(void)problem_set(&members[0], recoveries[_i].ended, "a problem");
+	(void)problem_set(&members[0], recoveries[_i].ended, NULL);
+	ck_assert_int_eq(claim_status_entries(rows, recoveries[_i].n_members, DRIVER, 0, &written, &err), 0);
+	for (size_t i = 0; i < 2; i++) {
+		const json_t *condition = json_array_get(json_object_get(json_array_get(written, 0), "conditions"), i);
+		const char *since = json_string_value(json_object_get(condition, "lastTransitionTime"));
+
+		ck_assert_int_eq(!str_has_prefix(since, "1970"), recoveries[_i].has_new_time[i]);
 		rec_fini(&rec_alloc_row, &members[i]);
 	}
 }
@@ -904,6 +945,7 @@ int main(void)
 	tcase_add_test(tc, test_size_in_the_status);
 	tcase_add_test(tc, test_addresses_in_the_status);
 	tcase_add_loop_test(tc, test_bond_needs_one_member_with_a_carrier, 0, ARRAY_SIZE(bond_outages));
+	tcase_add_loop_test(tc, test_recovery_is_the_last_transition, 0, ARRAY_SIZE(recoveries));
 	tcase_add_test(tc, test_network_in_the_binary_form);
 	tcase_add_test(tc, test_name_of_a_stale_device);
 	tcase_add_test(tc, test_parameters_of_then);

@@ -107,6 +107,7 @@ def test_parent_without_a_carrier(node, world, restarts):
         wait_inspected(node)
         world.peer.ip(f"link set far-{UPLINK} down")
         wait_for(lambda: network_ready(use) == ("False", "NoCarrier"), 20, "the condition")
+        lost_at = use.claim.status[0]["conditions"][1]["lastTransitionTime"]
         assert f"parent {UPLINK} has no carrier" in node.statctl("allocations", "-o", "wide")
         assert "name-of-pod" in "".join(node.notes())
         if restarts:
@@ -117,6 +118,8 @@ def test_parent_without_a_carrier(node, world, restarts):
             node.restart("statd", "dmgr-macvlan")
             use.attach()
         wait_for(lambda: network_ready(use) == READY and not kinds(node), 30, "the carrier")
+        if not restarts:  # a new statd does not know of an outage that is over
+            assert use.claim.status[0]["conditions"][1]["lastTransitionTime"] >= lost_at
 
 
 # --- router advertisements ------------------------------------------------------------------------

@@ -180,6 +180,7 @@ def test_refused_address_leaves_the_pod_and_returns(node, world):
         server.start("--dhcp-authoritative", addresses=ADDRESSES)
         node.restart("ipam-dhcp")
         wait_for(lambda: not kinds(node) and routing_of(use.pod) == routing, 10, "the lease")
+        assert node.rows()[0]["RecoveredSince"] > node.rows()[0]["AttachedSince"]
         assert source_seen(world.peer, use.pod, address)
         assert source_seen(world.node, use.pod, address)
 
