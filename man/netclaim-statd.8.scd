@@ -285,7 +285,8 @@ last five Events of a burst, so that a flapping link leaves room for other Event
 above these limits.
 
 While the API server is unreachable or overloaded, statd keeps up to 128 Events in memory, and drops older
-Events for newer ones. It sends them later, in order and with their original times.
+Events for newer ones. It sends them later, in order and with their original times. It gives up an Event
+after about an hour of retries.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

@@ -4,21 +4,24 @@
 #include <inttypes.h>
 
 #include "common/base/log.h"
-#include "common/base/random.h"
 #include "common/base/util.h"
 #include "common/kube/kube_internal.h"
 
 #define MAX_QUEUED      128
-#define MAX_NAME_PREFIX 230 /* a name has at most 253 bytes, of which the suffix takes 20 */
+#define MAX_NAME_PREFIX 237 /* a name has at most 253 bytes, of which the suffix takes 16 */
+#define MAX_RETRIES     120 /* about an hour, for which the API server keeps Events by default */
+#define NS_IN_MS        1000000
 
-/* The client chooses the name, so that a retry after a lost answer creates no second Event. The name has the time,
- * because the server lists Events by name. */
+/* The client chooses the name, so that a retry after a lost answer creates no second Event. As in Kubernetes' own
+ * Events, the suffix is the time in nanoseconds, so that a list sorted by name is chronological. A counter fills the
+ * digits below a millisecond. */
 static char *make_name(const char *object_name, int64_t time_ms)
 {
+	static unsigned n_made;
 	cleanup_free char *prefix = xasprintf("%s.", object_name);
 
-	return xasprintf("%.*s%012" PRIx64 "%08" PRIx32, MAX_NAME_PREFIX, prefix,
-		(uint64_t)time_ms, (uint32_t)random_u64());
+	return xasprintf("%.*s%016" PRIx64, MAX_NAME_PREFIX, prefix,
+		(uint64_t)time_ms * NS_IN_MS + n_made++ % NS_IN_MS);
 }
 
 static json_t *make_object(const struct event *event)
@@ -79,10 +82,12 @@ static void on_retry(uv_timer_t *timer)
 	send_first(timer->data);
 }
 
-/* Status 500 is final: a broken webhook of one namespace causes it, and must not hold up the other Events. */
+/* Status 401 can follow an outage during which the token has expired. Status 500 is not retried: a broken webhook
+ * of one namespace can cause it, and must not hold up the other Events. */
 static bool is_transient(const struct kube_error *error)
 {
-	return error->status == 0 || error->status == 429 || error->status > 500;
+	return error->status == 0 || error->status == 401 || error->status == 429 ||
+	       error->status > 500;
 }
 
 static void on_event_sent(
@@ -94,7 +99,7 @@ static void on_event_sent(
 	if (error)
 		LOG(DEBUG, FIELDS(F("err", error->err.message)),
 			"the API server did not accept an event");
-	if (error && is_transient(error)) {
+	if (error && is_transient(error) && queue->n_failures < MAX_RETRIES) {
 		(void)uv_timer_start(&queue->retry, on_retry,
 			kube_backoff_ms(queue->n_failures++, error->retry_after_ms), 0);
 		return;

@@ -137,7 +137,7 @@ struct event_queue {
 	struct kube *kube;
 	json_t *objects; /* an array; only the first Event is being sent */
 	bool is_sending;
-	unsigned n_failures; /* of the first Event */
+	unsigned n_failures; /* failed attempts to send the first Event */
 	uv_timer_t retry;
 };
 

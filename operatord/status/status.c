@@ -51,7 +51,8 @@ static void set_condition(
 	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
 }
 
-/* The node, its state and the cause; the caller frees it. is_overdue: a healthy node would have reported by now. */
+/* The node, its state and the cause; the caller frees it. is_overdue: a healthy node would have reported by now,
+ * because a deadline has passed, or because the node was already silent before this rollout. */
 static char *describe_node(const struct row *row, const char *state, bool is_overdue)
 {
 	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;

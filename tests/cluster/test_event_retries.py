@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Events of statd while the API server is unreachable, overloaded or refuses them."""
 
+import time
 import uuid
 
 import pytest
@@ -44,8 +45,8 @@ def claims_with_events(node, last):
 
 @pytest.mark.parametrize(
     "fault",
-    [faults.cut_before(), faults.cut_after(), faults.answer(429), faults.answer(503)],
-    ids=["request-lost", "answer-lost", "429", "503"],
+    [faults.cut_before(), faults.cut_after(), *map(faults.answer, (401, 429, 503))],
+    ids=["request-lost", "answer-lost", "401", "429", "503"],
 )
 def test_each_event_arrives_once_after_an_outage(node, proxy, fault):
     rule = proxy.rule("POST", "/events", fault, times=None)
@@ -72,7 +73,15 @@ def test_statd_stops_with_unsent_events(node, proxy, fault):
     node.statd.stop()  # asserts the exit status 0
 
 
-@pytest.mark.parametrize("length", [229, 230, 251])
+def test_name_sorts_among_the_events_of_kubernetes(node):
+    """kubectl get events sorts by name, and the kubelet's names end with the time."""
+    before = f"c1.{time.time_ns() - 1_000_000:x}"
+    cause_events(node, "c1")
+    name = node.wait_event("PrepareFailed")["metadata"]["name"]
+    assert before < name < f"c1.{time.time_ns():x}"
+
+
+@pytest.mark.parametrize("length", [236, 237, 251])
 def test_object_with_a_long_name_gets_its_event(node, length):
     """The Event's name begins with a part of the object's name, which may end at a dot."""
     name = "a" * length + ".b"

@@ -7,7 +7,7 @@
 #define MAX_DROPS 3    /* with as many it is a fault at once */
 #define HOLD_MS   4000 /* for each drop, */
 #define MAX_HOLDS 15   /* and as many at most */
-#define STEADY_MS 30000 /* a failure that lasts so long is no longer described as flapping */
+#define DOWN_MS   30000 /* a failure that lasts this long is no longer described as flapping */
 #define FORGET_MS 300000
 #define BOOT_MS	  300000 /* until then a node may be starting: now_ms() counts from its boot */
 
@@ -33,7 +33,7 @@ static void decide(struct damper *d, uint64_t now)
 {
 	const uint64_t lasts_ms = now - d->since_ms;
 
-	d->is_steady = d->is_failing && lasts_ms >= STEADY_MS;
+	d->stays_down = d->is_failing && lasts_ms >= DOWN_MS;
 	if (d->is_failing)
 		d->is_bad |= damper_flaps(d) || lasts_ms >= GRACE_MS;
 	else if (lasts_ms >= (uint64_t)HOLD_MS * MIN(d->n_drops, (unsigned)MAX_HOLDS))
@@ -65,7 +65,7 @@ bool damper_look(struct damper *d, bool is_good, uint64_t now)
 
 bool damper_flaps(const struct damper *d)
 {
-	return d->n_drops >= MAX_DROPS && !d->is_steady;
+	return d->n_drops >= MAX_DROPS && !d->stays_down;
 }
 
 const char *damper_carrier_text(const struct damper *d)
