@@ -284,9 +284,9 @@ statd sends at most 20 Events in a burst, and then one every ten seconds. Repeat
 last five Events of a burst, so that a flapping link leaves room for other Events. statd drops the Events
 above these limits.
 
-While the API server is unreachable or overloaded, statd keeps up to 128 Events in memory, and drops older
-Events for newer ones. It sends them later, in order and with their original times. It gives up an Event
-after about an hour of retries.
+While the API server is unreachable or overloaded, statd keeps up to 128 Events in memory. It sends them
+later, in order and with their original times. If there are more, new Events replace old ones. statd also drops
+an Event after about an hour of retries.
 
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.

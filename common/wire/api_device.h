@@ -50,9 +50,9 @@ struct device {
 	struct packed *attributes; /* name -> {"string": …}, {"int": …}, {"bool": …} or
 				      {"version": …} */
 	struct packed *capacity;   /* name -> {"value": …, "requestPolicy": …} */
-	struct rec_bool allow_multiple;
 	struct REC_ENUM_OF(
 		enum device_form) form; /* unset: offered, whatever the API server supports */
+	struct rec_bool allow_multiple;
 	/* how it was before its setup cannot be read from it afterwards: device.observe comes first, and
 	 * its answer is recorded */
 	struct rec_bool observe;
