@@ -77,6 +77,8 @@ static struct kube_call *write_status(struct config_status *r, json_t *status, u
 		"op", "add", "path", "/status", "value", status);
 
 	r->sent = verdict_optional_members(status);
+	json_decref(r->sent_in_use);
+	r->sent_in_use = json_incref(json_object_get(status, STATUS_IN_USE));
 	(void)json_array_extend(patch, o->guard);
 	return kube_start(o->kube,
 		&(struct kube_request){.method = "PATCH",
@@ -179,6 +181,13 @@ void config_status_changed(struct config_status *r)
 		look_in(r, MOMENT_MS);
 }
 
+/* The server may have stored the last write although neither its answer nor the watch has shown that yet. */
+static bool may_list_other_addresses(const struct config_status *r, const json_t *in_use)
+{
+	return !json_equal(in_use, json_object_get(r->object->status, STATUS_IN_USE)) ||
+	       (r->sent_in_use && !json_equal(in_use, r->sent_in_use));
+}
+
 /* The other daemons stop at the same time, so the conditions stay as they are. */
 bool config_status_report_freed(struct config_status *r, kube_cb *on_answer, void *ctx)
 {
@@ -189,7 +198,7 @@ bool config_status_report_freed(struct config_status *r, kube_cb *on_answer, voi
 	if (!r->is_open || !o->uid || o->hidden || !o->is_used || !json_object_get(o->status, STATUS_IN_USE))
 		return false;
 	r->judge(r->ctx, &v);
-	if (v.in_use && !json_equal(v.in_use, json_object_get(o->status, STATUS_IN_USE))) {
+	if (v.in_use && may_list_other_addresses(r, v.in_use)) {
 		status = json_deep_copy(o->status);
 		(void)json_object_set(status, STATUS_IN_USE, v.in_use);
 		(void)write_status(r, status, LAST_MS, on_answer, ctx);
@@ -204,6 +213,7 @@ void config_status_close(struct config_status *r)
 		return;
 	r->is_open = false;
 	kube_cancel(take_ptr(r->call));
+	json_decref(take_ptr(r->sent_in_use));
 	free(take_ptr(r->trouble));
 	uv_close((uv_handle_t *)&r->timer, NULL);
 }

@@ -18,6 +18,7 @@ struct config_status {
 	void *ctx;
 	uv_timer_t timer;
 	struct kube_call *call; /* the running write */
+	json_t *sent_in_use;    /* addressesInUse of the last write, or NULL */
 	unsigned attempts;      /* number of consecutive failures */
 	bool is_backing_off;    /* a write has failed, and changes wait for its retry */
 	uint64_t freed_until_ms; /* freed addresses are reported then; 0: there are none */

@@ -3,6 +3,7 @@
 
 import pytest
 
+import faults
 from cluster_netclaim import RESOURCE
 from operator_netclaim import NODES
 from played_nodes import part_of
@@ -69,6 +70,32 @@ def test_statd_reports_freed_addresses_before_it_ends(real_node, played, world):
     real_node.hook.call("claim.unprepare", claim)
     real_node.statd.stop()
     assert in_use(real_node) == []
+
+
+@pytest.mark.needs_root
+@pytest.mark.parametrize("lose_answer", [faults.hang_after, faults.cut_after])
+def test_last_report_corrects_an_unconfirmed_write(real_node, played, world, proxy, lose_answer):
+    """The server lists an address, but neither its answer nor the watch has shown statd that."""
+    node = real_node
+    node.cluster.kubeconfig(node.kubeconfig, token_file=node.token_file, server=proxy.url)
+    node.kubeconfig.chmod(0o644)
+    start(node, played, world, LAN)
+    prepare(node, "stays", "lan")
+    played.wait(lambda: in_use(node) == [FIXED])
+
+    def lose_second_address(exchange, rule):
+        act = lose_answer() if b"192.168.1.201" in exchange.body else faults.passed()
+        act(exchange, rule)
+
+    proxy.rule("PATCH", f"{NODES}/", lose_second_address, times=None)
+    watch = proxy.rule("GET", NODES, faults.hang(), times=None)
+    proxy.cut()
+    watch.wait()
+    claim, _ = prepare(node, "leaves", "lan")
+    played.wait(lambda: "192.168.1.201" in str(in_use(node)))
+    node.hook.call("claim.unprepare", claim)
+    node.statd.stop()
+    assert in_use(node) == [FIXED]
 
 
 @pytest.mark.needs_root
