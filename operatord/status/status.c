@@ -62,6 +62,14 @@ static char *describe_node(const struct row *row, const char *state, bool is_ove
 	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
 }
 
+/* A node that has not reported on this change may be unreachable, so the text does not claim that it works on it. */
+static char *awaited_text(const struct row *row)
+{
+	return describe_node(row,
+		row->status.is_stale ? "has not confirmed the configuration" : "is applying the configuration",
+		row->is_silent);
+}
+
 static char *obstacle_text(const struct row *row)
 {
 	if (row->report == REPORT_LOST_NETWORK)
@@ -101,7 +109,7 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 	} else if (!rollout_is_complete(c)) {
 		wanted.reason = "InProgress";
 		if (c->awaited)
-			*ret_text = describe_node(c->awaited, "is applying the configuration", c->awaited->is_silent);
+			*ret_text = awaited_text(c->awaited);
 		else if (c->degraded)
 			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node", true);
 	} else {

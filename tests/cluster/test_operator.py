@@ -389,7 +389,7 @@ def test_rollout_stops_at_the_first_refusal(netclaim):
     netclaim.patch(f"{CONFIGS}/c1", {"spec": {"spec": spec_of("bad")}})
     condition = netclaim.wait_rollout("c1", "InProgress", updated=2, applied=0)
     changed = [node for node, pool in netclaim.owners().items() if pool == "bad"]
-    assert condition["message"] == f"node {min(changed)} is applying the configuration"
+    assert condition["message"] == f"node {min(changed)} has not confirmed the configuration"
     netclaim.report(changed[0], accepted=False, message='pool "bad" is bad')
     netclaim.wait_rollout("c1", "Stopped", f'node {changed[0]} refuses the configuration: Invalid: pool "bad" is bad', refused=1)
     netclaim.report(changed[1])
