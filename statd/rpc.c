@@ -170,7 +170,8 @@ static void serve_manager_devices(
 	inventory_report(&s->tables, manager_types[role], list);
 	LIST_FOR_EACH (const struct device, device, &list->devices)
 		n_spare += device->form.set && device->form.v == FORM_SPARE;
-	(void)snprintf(count, sizeof(count), "%zu devices", list->devices.n - n_spare);
+	(void)snprintf(count, sizeof(count), "%zu device%s", list->devices.n - n_spare,
+		plural(list->devices.n - n_spare));
 	peer_set_state(&s->peers, role, "published", count);
 	peer_set_notes(&s->peers, role, &list->notes, &list->lacks, &list->lack_messages);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),

@@ -324,6 +324,11 @@ void str_replace(char **s, const char *with)
 	*s = copy;
 }
 
+const char *plural(size_t n)
+{
+	return n == 1 ? "" : "s";
+}
+
 bool str_equal(const char *a, const char *b)
 {
 	if (!a || !b)

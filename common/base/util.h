@@ -167,6 +167,8 @@ int str_compare_p(const void *a, const void *b);
 void str_replace(char **s, const char *with);
 /* NULL equals only NULL. */
 bool str_equal(const char *a, const char *b);
+/* "" for 1, and "s" for other numbers. */
+const char *plural(size_t n);
 
 /* Checks for UTF-8 as in RFC 3629. NUL counts as an ordinary character. */
 bool utf8_valid(const char *text, size_t len);

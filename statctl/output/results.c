@@ -36,8 +36,3 @@ json_t *group_by_reason(json_t *groups, const char *reason, const char *node)
 	(void)json_array_append_new(json_object_get(group, "nodes"), json_string(node));
 	return group;
 }
-
-const char *plural(size_t n)
-{
-	return n == 1 ? "" : "s";
-}

@@ -14,5 +14,3 @@
 char *format_names(const json_t *names);
 /* Adds a node to the element {"reason": ..., "nodes": [...]} of an array, which it creates if necessary. Returns the element. */
 json_t *group_by_reason(json_t *groups, const char *reason, const char *node);
-/* "" for 1, and "s" for other numbers. */
-const char *plural(size_t n);

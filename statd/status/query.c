@@ -355,7 +355,7 @@ static void add_own_notes(const struct statd *s, struct strlist *notes)
 	const size_t due = status_queue_count(&s->status);
 
 	if (due > 0 && s->status.trouble)
-		strlist_printf(notes, "the status of %zu claims is not written yet: %s", due, s->status.trouble);
+		strlist_printf(notes, "the status of %zu claim%s is not written yet: %s", due, plural(due), s->status.trouble);
 	if (s->publisher.flaws.no_shares && has_shared_form(&s->tables))
 		strlist_add(notes, "\"shared: true\" has no effect, and the node offers numbered devices: " PUBLISH_NO_SHARES);
 	if (s->records.on_disk)

@@ -108,6 +108,7 @@ void renewals_note(const struct statd *s, struct strlist *to)
 
 	if (n > 0 && !has_dhcp_daemons(s) && !s->peers.peer[PEER_IPAM_DHCP].expected)
 		strlist_printf(to,
-			"no network uses DHCP any more, but %zu devices still have a lease, which needs ipam-dhcp and netnsd-dhcp: delete their pods, or %s",
-			n, peer_advice(PEER_IPAM_DHCP));
+			"no network uses DHCP any more, but %zu %s a lease, which needs ipam-dhcp and netnsd-dhcp: delete %s, or %s",
+			n, n == 1 ? "device still has" : "devices still have",
+			n == 1 ? "its pod" : "their pods", peer_advice(PEER_IPAM_DHCP));
 }

@@ -187,7 +187,7 @@ def test_status_is_written_when_it_can_be(at):
     at.prepared(c)
     at.statd.wait_log("claim status is not written; trying again.*default_c1")
     assert at.netclaim.status()["statusDue"] == 1 and not c.status_path.exists()
-    assert any("status of 1 claims is not written yet" in note for note in at.netclaim.status()["notes"])
+    assert any("status of 1 claim is not written yet" in note for note in at.netclaim.status()["notes"])
     at.restart_statd()
     assert at.netclaim.status()["statusDue"] == 1 and not c.status_path.exists()
     uid, gid = map(int, nc.STATD_USER.split(":"))

@@ -273,7 +273,7 @@ def test_lease_that_nothing_renews(node, rundir, monkeypatch):
         node.set_spec(networks=[NETWORK])
         clock = restart_with_clock(node, rundir, monkeypatch, "statd")
         use.attach()
-        assert "still have a lease" in node.statctl("status")
+        assert "1 device still has a lease" in node.statctl("status")
         wait_for(lambda: kinds(node) == ["not-renewed"], 20, "the problem")
         assert addresses_of(use.pod) == address
         assert "Cure: run ipam-dhcp" in node.statctl("diagnose", "db-0")
