@@ -65,8 +65,11 @@ static char *describe_node(const struct row *row, const char *state, bool is_ove
 /* A node that has not reported on this change may be unreachable, so the text does not claim that it works on it. */
 static char *awaited_text(const struct row *row)
 {
+	const bool has_reported = (row->has_spec || row_is_current(row)) &&
+				  row->report != REPORT_NONE && !row->status.is_stale;
+
 	return describe_node(row,
-		row->status.is_stale ? "has not confirmed the configuration" : "is applying the configuration",
+		has_reported ? "is applying the configuration" : "has not confirmed the configuration",
 		row->is_silent);
 }
 

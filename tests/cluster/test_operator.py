@@ -382,6 +382,7 @@ def test_rollout_stops_at_the_first_refusal(netclaim):
     netclaim.make_config("c1")
     netclaim.start("operatord", "--max-unavailable", 2, "--silence", 3600)
     netclaim.wait_owners(**dict.fromkeys(nodes, "c1"))  # without a NodeConfig, all at once
+    assert netclaim.wait_rollout("c1", "InProgress", updated=6)["message"] == "node n1 has not confirmed the configuration"
     for node in nodes:
         netclaim.report(node)
     netclaim.wait_rollout("c1", "Complete", selected=6, updated=6, applied=6)
