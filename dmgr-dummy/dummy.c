@@ -214,8 +214,8 @@ static int tidy(void *ctx, struct err *err)
 		return -1;
 	if (n > 0 && !d->released)
 		LOG(INFO, NO_FIELDS,
-			"deleted %zu links that belonged to no claim: a crash had interrupted the work on them",
-			n);
+			"deleted %zu link%s that belonged to no claim: a crash had interrupted the work",
+			n, plural(n));
 	d->released = false;
 	return 0;
 }

@@ -136,8 +136,8 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	}
 	if (queues.n <= count)
 		return err_set(err, ERR_UNAVAILABLE,
-			"has %u active receive queues, and %u are to be reserved: at least one must stay with the host",
-			queues.n, count);
+			"has %u active receive queue%s, and %u %s to be reserved: at least one must stay with the host",
+			queues.n, plural(queues.n), count, count == 1 ? "is" : "are");
 	state.mac = *link.mac ? link.mac : NULL;
 	state.mtu = (struct rec_int){link.numbers[LINK_MTU], true};
 	state.n_queues = (struct rec_int){queues.n, true};

@@ -263,8 +263,8 @@ static bool find_location(const struct rules *rules, uint32_t *ret)
 static int is_full(const struct rules *rules, struct err *err)
 {
 	return err_set(err, ERR_CONFLICT,
-		"the table of n-tuple rules is full with %zu rules: `ethtool -n %s` shows them",
-		rules->n, rules->if_name);
+		"the table of n-tuple rules is full with %zu rule%s: `ethtool -n %s` shows them",
+		rules->n, plural(rules->n), rules->if_name);
 }
 
 int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, struct err *err)

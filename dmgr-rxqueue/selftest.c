@@ -279,9 +279,11 @@ static int run_checks(struct selftest *t)
 	const enum verdict verdict = find_queue(t, &err);
 
 	ethtool_driver_read(&t->nl, t->link.name, &driver);
-	selftest_report_head(&report, "interface %s, driver %s, firmware %s, %u receive queues",
-		t->link.name, *driver.name ? driver.name : "unknown",
-		*driver.firmware ? driver.firmware : "unknown", t->n_queues);
+	selftest_report_head(&report,
+		"interface %s, driver %s, firmware %s, %u receive queue%s", t->link.name,
+		*driver.name ? driver.name : "unknown",
+		*driver.firmware ? driver.firmware : "unknown", t->n_queues,
+		plural(t->n_queues));
 	if (verdict != VERDICT_OK)
 		selftest_report_add(&report, verdict, "rxQueue", err.message);
 	for (size_t i = 0; verdict == VERDICT_OK && i < ARRAY_SIZE(checks); i++)

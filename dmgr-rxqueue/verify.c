@@ -76,8 +76,8 @@ static int judge_reservation(struct rxqueue *r, const struct reservation *v,
 		ret->lost = xasprintf("its adapter %s is down", name);
 	else if (v->queue >= a->queues.n)
 		ret->lost =
-			xasprintf("it is queue %u of %s, which has only %u receive queues now",
-				v->queue, name, a->queues.n);
+			xasprintf("it is queue %u of %s, which has only %u receive queue%s now",
+				v->queue, name, a->queues.n, plural(a->queues.n));
 	else if (v->is_leased && !has_lease)
 		explain_ended_lease(v, name, ret);
 	else if (v->in_sandbox && !steering_is_complete(&a->traffic.rules, &v->flows, v->queue))

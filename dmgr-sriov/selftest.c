@@ -221,9 +221,10 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 	for (int i = 0; i < VF_NUMBER_MAX; i++)
 		buf_printf(&text, "%s %u\n", port_parameters[i], port.numbers[i]);
 	buf_printf(&text,
-		"link MAC address %s\nlink %s\nalias \"%s\"\nMTU %u\n%zu addresses\n%zu routes\n",
+		"link MAC address %s\nlink %s\nalias \"%s\"\nMTU %u\n%zu address%s\n%zu route%s\n",
 		link.mac, link.up ? "up" : "down", link.alias, link.numbers[LINK_MTU],
-		origin.addresses.n, origin.routes.n);
+		origin.addresses.n, origin.addresses.n == 1 ? "" : "es", origin.routes.n,
+		plural(origin.routes.n));
 	for (const char *line = strtok_r(text.data, "\n", &saved); line;
 		line = strtok_r(NULL, "\n", &saved))
 		strlist_add(ret, line);
@@ -468,10 +469,11 @@ static void print_head(const struct selftest *t, struct selftest_report *report)
 
 	(void)pci_pf_read(t->s.sys_fd, t->vf.pf_addr, &pf, &unknown);
 	selftest_report_head(report,
-		"port      %s at %s, driver %s, firmware %s, mode %s, %s, %u of %u functions",
+		"port      %s at %s, driver %s, firmware %s, mode %s, %s, %u of %u function%s",
 		pf.name, pf.addr, or_unknown(pf.driver), or_unknown(uplink->driver.firmware),
 		or_unknown(eswitch_mode_names[uplink->devlink.eswitch]),
-		uplink->has_carrier ? "carrier" : "no carrier", pf.num_vfs, pf.total_vfs);
+		uplink->has_carrier ? "carrier" : "no carrier", pf.num_vfs, pf.total_vfs,
+		plural(pf.total_vfs));
 	selftest_report_head(report, "function  %s at %s, driver %s %s, PCI ID %s:%s",
 		t->vf.if_name, t->vf.addr, t->vf.driver, or_unknown(t->vf.driver_version),
 		t->vf.vendor, t->vf.device_id);

@@ -174,8 +174,8 @@ static void attempt(struct registration *r)
 static void report_failure(struct registration *r, const char *said)
 {
 	cleanup_free char *failure =
-		xasprintf("the kubelet did not register the driver in %lld attempts: %.400s; still trying",
-			(long long)r->max_attempts, said);
+		xasprintf("the kubelet did not register the driver in %lld attempt%s: %.400s; still trying",
+			(long long)r->max_attempts, plural((size_t)r->max_attempts), said);
 
 	if (str_equal(r->failure, failure))
 		return;

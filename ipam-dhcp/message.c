@@ -324,7 +324,8 @@ static int get_lease(const struct options *o, struct lease *ret, struct err *err
 	if (get_length(o, &ret->length) < 0)
 		return err_set(err, ERR_INVALID, "there is no valid subnet mask");
 	if (ret->seconds < MIN_LEASE_S)
-		return err_set(err, ERR_INVALID, "a lease of %u seconds is too short", ret->seconds);
+		return err_set(err, ERR_INVALID, "a lease of %u second%s is too short", ret->seconds,
+			plural(ret->seconds));
 	get_routes(o, ret);
 	ret->mtu = get_mtu(o);
 	return 0;

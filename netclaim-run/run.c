@@ -203,7 +203,7 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		show(r, got, &got->devices.v[i]);
 	if (r->child.pid && start_command(r, got) < 0)
 		return;
-	daemon_status("holding %zu devices", got->devices.n);
+	daemon_status("holding %zu device%s", got->devices.n, plural(got->devices.n));
 	daemon_notify("READY=1");
 }
 

@@ -88,8 +88,8 @@ static void on_sysctl(void *ctx, struct rpc_call *call, const void *request, int
 		sysctls_write(fds[0], n->sysctl_dir_fd, r, &err) < 0) {
 		rpc_reply_err(call, &err);
 	} else {
-		LOG(DEBUG, FIELDS(F("interface", r->if_name)), "%zu sysctls written",
-			r->settings.n);
+		LOG(DEBUG, FIELDS(F("interface", r->if_name)), "%zu sysctl%s written", r->settings.n,
+			plural(r->settings.n));
 		rpc_reply(call, &nothing, NULL);
 	}
 }

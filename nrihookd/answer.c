@@ -161,7 +161,8 @@ void answer_log(
 		log_record(is_detach ? log_level_of(err) : LOG_ERROR, POD_FIELDS(op->pod, err->message),
 			"%s failed%s", what, consequence(a, op->kind, op->stands));
 	else if (devices > 0)
-		LOG(INFO, POD_FIELDS(op->pod, ""), "%s: %lld devices", what, (long long)devices);
+		LOG(INFO, POD_FIELDS(op->pod, ""), "%s: %lld device%s", what, (long long)devices,
+			plural((size_t)devices));
 	else
 		LOG(DEBUG, POD_FIELDS(op->pod, ""), "%s: done", what);
 }

@@ -164,7 +164,8 @@ static void print_nodes(const struct applied *a, enum report wanted, const char 
 			print_object("node", name, state, text_at(condition, "message"));
 	}
 	if (n > MAX_LISTED_NODES)
-		printf("and %zu more such nodes\n", n - MAX_LISTED_NODES);
+		printf("and %zu more such node%s\n", n - MAX_LISTED_NODES,
+			plural(n - MAX_LISTED_NODES));
 }
 
 static void print_rollout(const struct applied *a)
@@ -220,8 +221,9 @@ static void print_result(const struct applied *a)
 	else if (json_object_size(a->nodes.objects) == 0)
 		(void)puts("no node has a configuration");
 	else
-		printf("the configuration is applied on %zu of %zu nodes\n", count_working(a),
-			json_object_size(a->nodes.objects));
+		printf("the configuration is applied on %zu of %zu node%s\n", count_working(a),
+			json_object_size(a->nodes.objects),
+			plural(json_object_size(a->nodes.objects)));
 }
 
 /* --- watching ----------------------------------------------------------------------------- */

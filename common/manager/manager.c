@@ -70,8 +70,8 @@ static void on_published(
 		return;
 	}
 	statd_client_succeeded(&m->statd);
-	LOG(INFO, NO_FIELDS, "serving %zu devices", m->n_names);
-	daemon_status("serving %zu devices", m->n_names);
+	LOG(INFO, NO_FIELDS, "serving %zu device%s", m->n_names, plural(m->n_names));
+	daemon_status("serving %zu device%s", m->n_names, plural(m->n_names));
 }
 
 /* The inventory is statd's to keep; the names are enough here. */

@@ -420,7 +420,7 @@ static int decode_elements(const struct decoder *d, const struct mp_path *at,
 	int r = 0;
 
 	if (n > max)
-		return fail(d, at, "has %u elements, at most %zu are allowed", n, max);
+		return fail(d, at, "has %u elements, at most %zu %s allowed", n, max, max == 1 ? "is" : "are");
 	if (n == 0 && f->flags & REC_REQUIRED)
 		return fail(d, at, "must not be empty");
 	if (n == 0 && !(f->flags & REC_CLEARS))

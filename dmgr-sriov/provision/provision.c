@@ -106,8 +106,8 @@ static int no_child(struct err *err)
 static int still_at_it(const struct provisioner *p, struct err *err)
 {
 	return err_set(err, ERR_BUSY,
-		"the driver of %s has not created all of %u virtual functions yet",
-		p->pending.addr, p->pending.count);
+		"the driver of %s is still creating %u virtual function%s",
+		p->pending.addr, p->pending.count, plural(p->pending.count));
 }
 
 /* What the last answer means. */
@@ -212,18 +212,20 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 	cleanup_free char *text = NULL;
 
 	if (pf->num_vfs == iface->count || iface->any_count) {
-		text = xasprintf("interface %s: has its %u virtual functions already",
-			iface->if_name, pf->num_vfs);
+		text = xasprintf("interface %s: has its %u virtual function%s already", iface->if_name,
+			pf->num_vfs, plural(pf->num_vfs));
 		tell(p, LOG_INFO, text);
 		return;
 	}
 	if (iface->count == 0) /* the default: it asks for nothing */
 		return;
 	text = xasprintf(
-		"has %u virtual functions, which are left as they are, not %u as "
+		"has %u virtual %s, not %u as "
 		"configured; to have them made anew, remove them while no pod uses one: "
 		"echo 0 > /sys/bus/pci/devices/%s/sriov_numvfs",
-		pf->num_vfs, iface->count, pf->addr);
+		pf->num_vfs,
+		pf->num_vfs == 1 ? "function, which is left as it is" : "functions, which are left as they are",
+		iface->count, pf->addr);
 	note(p, notes, LOG_WARN, iface, "other-vf-count", text);
 }
 
@@ -263,7 +265,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	}
 	if (iface->count > pf.total_vfs && !(iface->any_count && pf.total_vfs > 0)) {
 		(void)err_set(&err, ERR_INVALID,
-			"can have at most %u virtual functions, not %u", pf.total_vfs,
+			"can have at most %u virtual function%s, not %u", pf.total_vfs, plural(pf.total_vfs),
 			iface->count);
 		note(p, notes, LOG_ERROR, iface, "too-few-vfs", err.message);
 		return false;
@@ -277,16 +279,18 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	if (iface->count == 0)
 		return true;
 	if (iface->is_planned) {
-		(void)lacks_add(notes, LACK_PLANNED, iface->entry, iface->if_name, "%u VFs would be created on %s",
-			count_to_create(p, &pf, iface), name);
+		const unsigned count = count_to_create(p, &pf, iface);
+
+		(void)lacks_add(notes, LACK_PLANNED, iface->entry, iface->if_name,
+			"%u VF%s would be created on %s", count, plural(count), name);
 		return true;
 	}
 	if (ask(p, pf.addr, count_to_create(p, &pf, iface), wait_ms, &err) < 0) {
 		note(p, notes, level_of(&err), iface, "vfs-not-created", err.message);
 		return false;
 	}
-	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual functions were made",
-		p->answer.count);
+	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual %s made", p->answer.count,
+		p->answer.count == 1 ? "function was" : "functions were");
 	pf.num_vfs = p->answer.count;
 	if (pf.num_vfs != iface->count)
 		leave_alone(p, &pf, iface, notes);

@@ -83,7 +83,8 @@ static void describe_fixed(const struct usage *u, struct ip ip, struct buf *to)
 
 static void describe_range(const struct usage *u, struct buf *to)
 {
-	buf_printf(to, "%" PRIu64 " of its %" PRIu64 " addresses in use", u->used, u->total);
+	buf_printf(to, "%" PRIu64 " of its %" PRIu64 " address%s in use", u->used, u->total,
+		u->total == 1 ? "" : "es");
 	if (u->reserved > 0)
 		buf_printf(to, ", %" PRIu64 " reserved for Nodes, Services or pods of Multus",
 			u->reserved);

@@ -278,7 +278,8 @@ static size_t explain_pool(const struct request *r, const struct facts *f)
 	if (!p)
 		return 0;
 	output_line(TINT_HEAD, "%s", pool_status_title(p).s);
-	output_field("devices", TINT_NONE, "%zu, of which %zu are taken", p->devices.n, p->allocated.n);
+	output_field("devices", TINT_NONE, "%zu, of which %zu %s taken", p->devices.n, p->allocated.n,
+		p->allocated.n == 1 ? "is" : "are");
 	if (p->free_devices.v > 0)
 		output_field("free", TINT_NONE, "%s for %zu more pod%s", p->is_network.v ? "interfaces" : "shares",
 			(size_t)p->free_devices.v, plural((size_t)p->free_devices.v));

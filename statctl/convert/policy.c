@@ -654,8 +654,9 @@ static void join_group(struct policy_group *group, struct policy *p, const char 
 
 		if (n_left > 0)
 			section_remark(&spec, directions[d].field, REMARK_INCOMPLETE,
-				"the last %zu of its rules are left out for %s, since a filter has at most %d rules with %d subnets and ports: join rules and subnets",
-				n_left, definition, MAX_PACKET_RULES, MAX_PACKET_ENTRIES);
+				"the last %zu of its rules %s left out for %s, since a filter has at most %d rules with %d subnets and ports: join rules and subnets",
+				n_left, n_left == 1 ? "is" : "are", definition,
+				MAX_PACKET_RULES, MAX_PACKET_ENTRIES);
 	}
 }
 
@@ -757,8 +758,8 @@ static void put_rules(json_t *to, enum direction d, const struct policy_scope *s
 		n_left += rule_list_join(&list, &group->lists[d], room);
 	if (n_left > 0)
 		section_remark(&spec, directions[d].field, REMARK_INCOMPLETE,
-			"%zu of the rules for its pods on %s are left out, since a claim's parameters have no room for them: join subnets, or give these pods a network with the rules",
-			n_left, scope->definition);
+			"%zu of the rules for its pods on %s %s left out, since a claim's parameters have no room for more: join subnets, or give these pods a network with the rules",
+			n_left, scope->definition, n_left == 1 ? "is" : "are");
 	if (allows_exception(&list, d))
 		section_remark(&spec, directions[d].field, REMARK_NOTE,
 			"on %s another peer allows addresses of an except, which the daemons for Multus may deny: add the except there too if that is meant",

@@ -151,7 +151,7 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 	}
 	if (n_pods > 0) {
 		relay_progress(
-			"planning on %zu node%s, with a pod on each (%zu of all %zu nodes are done)",
+			"planning on %zu node%s, with a pod on each (nodes done: %zu of %zu)",
 			n_pods, plural(n_pods), p->n_done, p->n_nodes);
 		own_pods_start(pods, n_pods);
 		own_pods_ask(pods, requests, n_pods);

@@ -126,6 +126,8 @@ bool test_report_print(json_t *rows, enum output_format format)
 	else if (n_open > 0)
 		output_line(TINT_NONE, "%zu check%s passed, and %zu could not be made.", n_good,
 			plural(n_good), n_open);
+	else if (n_good == 1)
+		output_line(TINT_GOOD, "The check passed.");
 	else
 		output_line(TINT_GOOD, "All %zu checks passed.", n_good);
 	json_decref(rows);

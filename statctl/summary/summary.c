@@ -110,8 +110,8 @@ static json_t *judge_daemons(const struct relay_list *sets, const struct relay_l
 				 pods->err.kind == ERR_NONE && !unready->has_old_pod;
 	const bool is_updating = updated < wanted && !unready->has_old_pod;
 	cleanup_free char *names = format_names(unready->nodes),
-			  *update = xasprintf(
-				  "; an update has replaced %d of %d pods", updated, wanted);
+			  *update = xasprintf("; an update has replaced %d of %d pod%s",
+				  updated, wanted, plural((size_t)wanted));
 	json_t *part;
 
 	if (sets->err.kind != ERR_NONE)
@@ -346,9 +346,9 @@ static void add_node_configs(
 	else if (configs->hidden)
 		part = json_incref(configs->hidden);
 	else if (first)
-		part = make_part(RESULT_BAD,
-			"%zu of %zu NodeConfigs are not applied, such as that of %s: %s",
-			n_failed, n, first,
+		part = make_part(RESULT_BAD, "%zu of %zu NodeConfig%s %s that of %s: %s",
+			n_failed, n, plural(n),
+			n_failed == 1 ? "is not applied," : "are not applied, such as", first,
 			text_at(find_failed_condition(
 					json_object_get(configs->statuses, first)),
 				"message"));

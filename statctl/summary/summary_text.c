@@ -94,7 +94,8 @@ static void print_networks(const json_t *networks)
 		&(struct output_table){columns, ARRAY_SIZE(columns), sizeof(*rows), NULL}, rows,
 		n, OUTPUT_TABLE);
 	if (json_array_size(networks) > n)
-		output_line(TINT_NONE, "and %zu more networks", json_array_size(networks) - n);
+		output_line(TINT_NONE, "and %zu more network%s", json_array_size(networks) - n,
+			plural(json_array_size(networks) - n));
 	ARRAY_FOR_EACH (struct network_row, row, rows, n) {
 		free(row->nodes);
 		free(row->problem);

@@ -26,7 +26,7 @@ int config_add_addresses(struct device_config *config, const struct strlist *add
 
 	if (i->addresses.n + addresses->n > MAX_LINK_ADDRESSES)
 		return err_field(err,
-			"parameters.interface.addresses: an interface has at most %d addresses, and %zu come from %s",
+			"parameters.interface.addresses: an interface has at most %d addresses, and %zu would come from %s",
 			MAX_LINK_ADDRESSES, addresses->n, i->address_pool ? i->address_pool : "DHCP");
 	for (size_t n = 0; n < addresses->n; n++) {
 		struct rec_ip *address = rec_ip_new(addresses->v[n]);
@@ -421,7 +421,7 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 	taken_add_node(taken, &node);
 	of_node = ip_set_common(&ranges, &node);
 	if (of_node.n > 0)
-		needed = xasprintf(", the node needs %" PRIu64 " as its own addresses or next hops, such as %s",
+		needed = xasprintf(", the node needs %" PRIu64 " for its own addresses or next hops, such as %s",
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
 	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
 	(void)err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,

@@ -170,7 +170,8 @@ char *taken_describe_answers(const struct taken_addresses *t, const char *space,
 				ip_format(a->ip, address));
 	}
 	if (n > MAX_NAMED)
-		buf_printf(&text, ", and %zu more addresses are taken", n - MAX_NAMED);
+		buf_printf(&text, ", and %zu more %s taken", n - MAX_NAMED,
+			n - MAX_NAMED == 1 ? "address is" : "addresses are");
 	if (n_of_last >= MIN_PROXIED)
 		buf_printf(&text,
 			"; if %s is a proxy that answers for every address, set conflictDetection: false",

@@ -295,8 +295,8 @@ static bool choose_stale(struct prepare *p)
 		(void)goal_add(g, plan->stale.v[i], AIM_FREE);
 	if (plan->stale.n > 0) {
 		LOG(INFO, FIELDS(F("claim", p->ref.uid), F("pod", plan->pod_uid)),
-			"freeing %zu devices of an earlier allocation or an earlier try",
-			plan->stale.n);
+			"freeing %zu device%s of an earlier allocation or an earlier try",
+			plan->stale.n, plural(plan->stale.n));
 		return true;
 	}
 	for (size_t i = 0; i < plan->n_items; i++) {

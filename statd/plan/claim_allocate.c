@@ -295,8 +295,9 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 			"no %s \"%s\" has devices; 'statctl pools' lists the %ss", noun, pool, noun);
 	if (faulty)
 		return refuse_faulty(faulty, noun, pool, err);
-	return err_set(err, ERR_BUSY, "%zu of the %zu devices of %s \"%s\" are free%s, %zu are wanted",
-		found, in_pool, noun, pool, r->exactly->capacity ? " and have this capacity left" : "", n);
+	return err_set(err, ERR_BUSY, "needs %zu device%s%s, but %s \"%s\" has %zu available (%zu in total)",
+		n, plural(n), r->exactly->capacity ? " with this capacity left" : "", noun, pool, found,
+		in_pool);
 }
 
 static int choose_all(struct choice *c, const struct devices *wanted, struct err *err)

@@ -30,8 +30,8 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 	}
 	if (n <= MAX_DESCRIBED)
 		return;
-	strlist_printf(to, "%zu more devices are outside their limits: see the log",
-		n - MAX_DESCRIBED);
+	strlist_printf(to, "%zu more %s limits: see the log", n - MAX_DESCRIBED,
+		n - MAX_DESCRIBED == 1 ? "device is outside its" : "devices are outside their");
 }
 
 void outside_limits_report(struct statd *s)

@@ -20,7 +20,7 @@ void problem_notes(const struct statd *s, struct strlist *to)
 			problem_find(row, PROBLEM_LOST) ? " is lost" : "", problems);
 	}
 	if (n > MAX_NOTES)
-		strlist_printf(to,
-			"%zu more allocations have problems: 'statctl allocations' shows them",
-			n - MAX_NOTES);
+		strlist_printf(to, "%zu more %s problems: 'statctl allocations' shows them",
+			n - MAX_NOTES,
+			n - MAX_NOTES == 1 ? "allocation has" : "allocations have");
 }

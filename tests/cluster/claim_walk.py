@@ -113,7 +113,7 @@ class Node(ClaimsNetclaim):
 
     def start_manager(self):
         manager = self.start_sriov("--sysfs-root", self.tree.path, via=self.host.inside())
-        manager.wait_log(r"serving \d+ devices", 20)
+        manager.wait_log(r"serving \d+ device", 20)
         return manager
 
     def complete_slices(self):

@@ -56,7 +56,7 @@ def test_cluster_config(operator):
     operator.wait_rollout("netclaim", "Complete", selected=1)
     check(start_waiting(operator, 3, OF_CHART), 1, "node n1 has never reported")
     operator.report("n1")
-    check(start_waiting(operator, 90, OF_CHART), 0, "applied on 1 of 1 nodes")
+    check(start_waiting(operator, 90, OF_CHART), 0, "applied on 1 of 1 node\n")
 
     running.stop()
     operator.patch(f"{CONFIGS}/netclaim", {"spec": {"spec": spec_of("next")}})

@@ -410,7 +410,7 @@ static const struct taking swaps[] = {
 		.held = SECOND},
 	{.name = "the node has the other",
 		LAN(TWO),
-		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 for its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
 		" answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.of_node = "10.0.0.11"},
@@ -556,7 +556,7 @@ START_TEST(lease_beside_sixteen_addresses)
 	ck_assert_int_eq(config_add_addresses(&n.config, &leased, ORIGIN_DHCP, &err), 0);
 	ck_assert_int_eq(config_add_addresses(&n.config, &leased, ORIGIN_DHCP, &err), -1);
 	ck_assert_str_eq(err.message,
-		"parameters.interface.addresses: an interface has at most 16 addresses, and 1 come from DHCP");
+		"parameters.interface.addresses: an interface has at most 16 addresses, and 1 would come from DHCP");
 	node_fini(&n);
 }
 END_TEST

@@ -352,7 +352,7 @@ static const struct {
 	{"127.0.0.1", "255.0.0.0", LEASE_S, "the address is none of a host"},
 	{"224.0.0.1", "255.0.0.0", LEASE_S, "the address is none of a host"},
 	{"10.0.0.7", "255.0.255.0", LEASE_S, "there is no valid subnet mask"},
-	{"10.0.0.7", "255.0.0.0", 1, "a lease of 1 seconds is too short"},
+	{"10.0.0.7", "255.0.0.0", 1, "a lease of 1 second is too short"},
 };
 
 START_TEST(useless_answer)

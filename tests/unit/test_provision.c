@@ -455,7 +455,7 @@ static void end_hang(int *fd)
 }
 
 static const char hanging[] =
-	"interface pf0: the driver of " PF0 " has not created all of 2 virtual functions yet";
+	"interface pf0: the driver of " PF0 " is still creating 2 virtual functions";
 static const char broken[] =
 	"interface pf0: bus/pci/devices/" PF0 "/sriov_numvfs: writing 2: Input/output error";
 
@@ -498,7 +498,7 @@ START_TEST(driver_of_one_interface_hangs)
 	ck_assert_uint_eq(notes.n, 3);
 	assert_note(0, hanging);
 	assert_note(1, "interface pf1: the driver of " PF0
-		       " has not created all of 2 virtual functions yet");
+		       " is still creating 2 virtual functions");
 	assert_note(2, refused[1].note);
 	assert_num_vfs(PF1, "0");
 	end_hang(&hang);
@@ -662,7 +662,7 @@ START_TEST(each_problem_is_logged_once)
 	(void)close(stderr_fd);
 	log_init("test", LOG_ERROR);
 	ck_assert_uint_eq(count_in_log(log, refused[0].note), 1);
-	ck_assert_uint_eq(count_in_log(log, "1 virtual functions were made"), 1);
+	ck_assert_uint_eq(count_in_log(log, "1 virtual function was made"), 1);
 }
 END_TEST
 

@@ -142,8 +142,8 @@ uint64_t device_list_fit(struct device_list *list,
 	list->devices.n = f.n;
 	if (f.n_beyond)
 		strlist_printf(ret_notes,
-			"there are %zu devices, and %zu of them are not offered: a manager offers at most %d, first those that are prepared, then by name",
-			found, f.n_beyond, DEVICE_LIST_MAX_DEVICES);
+			"there are %zu devices, and %zu of them %s not offered: a manager offers at most %d, first those that are prepared, then by name",
+			found, f.n_beyond, f.n_beyond == 1 ? "is" : "are", DEVICE_LIST_MAX_DEVICES);
 	buf_fini(&f.bytes);
 	return f.hash;
 }

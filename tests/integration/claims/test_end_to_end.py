@@ -293,7 +293,7 @@ def test_pod_that_started_while_the_hook_was_away_is_attached_late(world):
     node.daemons["nrihookd"].stop(20)
     world.run()
     node.start("nrihookd")
-    node.daemons["nrihookd"].wait_log("late attach: 1 devices", 20)
+    node.daemons["nrihookd"].wait_log(r"late attach: 1 device\b", 20)
     assert_attached(world)
     world.stop()
     world.remove()

@@ -141,7 +141,7 @@ def test_commands_get_devices_of_their_own(host):
     assert sorted(row["DeviceName"] for row in host.rows()) == ["dummy0", "dummy1"]
     third = host.run("--claim", claim, "--", "true")
     assert third.returncode == 125
-    assert f'{claim}: request link: 0 of the 2 devices of pool "try-out" are free, 1 are wanted' in third.stderr
+    assert f'{claim}: request link: needs 1 device, but pool "try-out" has 0 available (2 in total)' in third.stderr
     assert first.communicate("", 20) and second.communicate("", 20)
     assert first.returncode == second.returncode == 0
     host.wait_clean()

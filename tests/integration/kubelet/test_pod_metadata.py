@@ -119,7 +119,7 @@ def test_container_reads_what_the_pod_has(node):
             pod = node.lab.pod("pod1", claim.object["status"]["reservedFor"][0]["uid"])
             if is_late:
                 node.start_hook()
-                node.nrihookd.wait_log("late attach: 1 devices", 20)
+                node.nrihookd.wait_log(r"late attach: 1 device\b", 20)
             generation, read = node.read(pod.start_container(cdi_devices=device["cdi_device_ids"]))
             shown = network_data(pod.ip("-j", "addr"), node.kind.interface)
             assert shown["ips"] and read["networkData"] == shown

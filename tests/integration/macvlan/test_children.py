@@ -335,7 +335,7 @@ def test_command_with_a_share(node):
     assert "claim netclaim-run/web" in ran.stdout
     assert "kubectl" not in ran.stdout + node.statctl("explain", "lan-shared")
     ran = run(node, {"capacity": {"requests": {"bandwidth": "2G"}}}, {}, "true")
-    assert "have this capacity left" in ran.stderr
+    assert "with this capacity left" in ran.stderr
 
 
 def test_mistake_is_named_by_file_and_line(node):

@@ -112,7 +112,7 @@ def test_command_on_a_host(node):
 
     assert "net1 is lan-0 of network lan" in run("lan")
     with Use(node, "lan-0", None):
-        assert '0 of the 1 devices of network "lan" are free' in run("lan")
+        assert 'needs 1 device, but network "lan" has 0 available (1 in total)' in run("lan")
 
 
 @needs_root

@@ -170,8 +170,9 @@ def test_reserved_queues(procs, rundir, host, count, queues, reserved):
     if reserved:
         assert node.devices()["nic1"]["state"]["reservedQueueIDs"] == reserved
     else:
+        numbers = {1: "1 active receive queue, and 1 is", 8: "8 active receive queues, and 8 are"}[count]
         assert node.devices() == {} and node.notes() == [
-            f"RX queue interface nic1: has {queues} active receive queues, and {count} are to be reserved: at least one "
+            f"RX queue interface nic1: has {numbers} to be reserved: at least one "
             "must stay with the host"]
 
 

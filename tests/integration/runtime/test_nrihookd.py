@@ -1262,7 +1262,7 @@ def test_claims_that_a_new_start_forgets(node):
     node.stop_statd()
     node.serve()
     node.statd.wait_syncs(2)
-    node.process.wait_log("late attach: 1 devices")
+    node.process.wait_log(r"late attach: 1 device\b")
     assert plugin.event(CREATE, pod("a", path), mounts=files("default_c1")) == (0, "")
     assert node.statd.claims == [[], ["default_c1"]] * 3
 
@@ -1326,7 +1326,7 @@ def test_list_in_parts(node):
     assert node.statd.wait_syncs(1) == {"late", "idle"}
     node.statd.wait_calls(("attach", "late"))
     assert node.statd.attaches[0]["inode"] == os.stat(path).st_ino
-    node.process.wait_log("late attach: 1 devices")
+    node.process.wait_log(r"late attach: 1 device\b")
 
 
 def test_sandboxes_without_process(node):

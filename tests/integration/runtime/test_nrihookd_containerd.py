@@ -89,7 +89,7 @@ def test_pod_that_was_missed(hooked):
     hooked.start()
     wait_for(lambda: hooked.statd.attaches, what="the late attach")
     assert hooked.statd.attaches[0]["inode"] == hooked.inode(pod)
-    hooked.process.wait_log("late attach: 1 devices")
+    hooked.process.wait_log(r"late attach: 1 device\b")
 
 
 @pytest.mark.second_tier("a runtime that restarts")

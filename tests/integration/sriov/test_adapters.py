@@ -334,7 +334,7 @@ def test_claims_are_served_while_another_adapter_creates_functions(node):
     slow = node.simulation.add("mlx5", "port1")
     slow.driver.function_seconds = 3600
     function = start(node, "ixgbe", ifaces=[{"ifName": "port1", "vfCount": 2}])
-    node.wait_note("has not created all of 2 virtual functions yet")
+    node.wait_note("is still creating 2 virtual functions")
     node.manager.kill()  # the next one finds another process's write
     node.wait_peer("dmgr-sriov", "missing")
     node.start_manager()

@@ -146,7 +146,7 @@ REFUSES = {"conditions": [{"type": "Accepted", "status": "False", "message": "a 
     ("operators", "spec", "statuses", "result", "text"),
     [
         ([], {}, [{}], "good", "1 node has a NodeConfig"),
-        ([], {}, [{}, REFUSES], "bad", "1 of 2 NodeConfigs are not applied, such as that of n1: a"),
+        ([], {}, [{}, REFUSES], "bad", "1 of 2 NodeConfigs is not applied, that of n1: a"),
         ([], {}, [], "bad", "no node has a NodeConfig"),
         ([], {"networks": [{"name": "lan"}]}, [{}], "bad", "has the field networks.name, which"),
         ([OPERATOR], {}, [{}], "in-progress", "has not processed"),
