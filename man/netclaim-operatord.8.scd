@@ -28,8 +28,8 @@ Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the co
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and the Event _Deleted_ or _Replaced_ report it. Do not
-run operatord beside an operator of Cilium whose network driver is enabled. While pods of an unselected node still have
-addresses of a divided range, the node keeps a NodeConfig without pools and networks.
+run operatord beside an operator of Cilium whose network driver is enabled. An unselected node with addresses
+of a divided range keeps a NodeConfig without pools and networks, until it reports that no pod uses them.
 
 operatord also compares all NodeConfigs with their ClusterConfigs every five minutes. While the selector of a ClusterConfig
 is invalid, its nodes keep their configuration. If a node moves to a ClusterConfig with another _vfCount_, operatord
@@ -127,6 +127,10 @@ operatord then deletes its NodeConfig, frees its addresses, and counts it only a
 again after the node's boot, it gets a new address. For a Node that was deleted or has never reported, write its name into
 the annotation _netclaim-release-node_ of the ConfigMap _netclaim-addresses_; that has the same effect once.
 *kubectl netclaim release* sets the taint or the annotation.
+
+The annotation also works for an unselected node that has not confirmed the removal of its networks. That happens when the
+chart's value _nodeSelector_ removes netclaim from the node. *kubectl netclaim release* first checks that the node has no pod
+of netclaim, and that no claim has one of its devices.
 
 ## Too few addresses
 
@@ -383,8 +387,9 @@ refusal.
 	to 86400.
 
 	operatord waits at most this long until each node runs its NodeConfig, and prints the nodes that do not
-	and why. A refusal ends the wait at once. Nodes that have never reported, or that only lack addresses or
-	a network, are printed but cause no failure. *helm test* runs this.
+	and why. A refusal ends the wait at once. Nodes that have never reported, that only lack addresses or
+	a network, or that have not confirmed the operator's removal of all their networks, are printed but cause no failure.
+	*helm test* runs this.
 
 *--cluster-config*=_NAME_
 	With *--wait-applied*: also wait until this ClusterConfig is rolled out.

@@ -8,7 +8,7 @@
  *
  * A node that has never reported does not fail the test. The DaemonSet may not run there, and
  * Cilium's CRD has no status. Neither does a node that is not Ready, or that lacks the parent of a
- * network which another node offers.
+ * network which another node offers, or that the operator no longer configures.
  */
 #include "operatord/applied.h"
 
@@ -37,6 +37,7 @@ struct applied {
 	struct operatord *o;
 	const char *config_name; /* NULL without --cluster-config */
 	struct mirror nodes, configs;
+	json_t *withdrawn; /* a set of the names of NodeConfigs with an unconfirmed withdrawal; `nodes` lacks them */
 	size_t n_reports[REPORT_REFUSED + 1]; /* nodes by their enum report */
 	uv_timer_t deadline;
 };
@@ -152,6 +153,13 @@ static void print_object(
 	(void)puts(line);
 }
 
+static void print_number_unlisted(size_t n)
+{
+	if (n > MAX_LISTED_NODES)
+		printf("and %zu more such node%s\n", n - MAX_LISTED_NODES,
+			plural(n - MAX_LISTED_NODES));
+}
+
 static void print_nodes(const struct applied *a, enum report wanted, const char *state)
 {
 	size_t n = 0;
@@ -163,9 +171,24 @@ static void print_nodes(const struct applied *a, enum report wanted, const char 
 		if (read_report(object, NULL) == wanted && n++ < MAX_LISTED_NODES)
 			print_object("node", name, state, text_at(condition, "message"));
 	}
-	if (n > MAX_LISTED_NODES)
-		printf("and %zu more such node%s\n", n - MAX_LISTED_NODES,
-			plural(n - MAX_LISTED_NODES));
+	print_number_unlisted(n);
+}
+
+static void print_withdrawn(const struct applied *a)
+{
+	size_t n = 0;
+
+	JSON_FOR_EACH_MEMBER (name, unused, a->withdrawn) {
+		cleanup_free char *advice = xasprintf(
+			"if netclaim no longer runs there, free its addresses with 'kubectl netclaim release %s'",
+			name);
+
+		if (n++ < MAX_LISTED_NODES)
+			print_object("node", name,
+				"has not confirmed the removal of its networks, and is ignored",
+				advice);
+	}
+	print_number_unlisted(n);
 }
 
 static void print_rollout(const struct applied *a)
@@ -216,6 +239,7 @@ static void print_result(const struct applied *a)
 		a, REPORT_NO_ADDRESSES, "has applied its configuration, but lacks addresses");
 	print_nodes(a, REPORT_NONE,
 		"has never reported, and is ignored; netclaim may not run there");
+	print_withdrawn(a);
 	if (outcome_of(a) != OUTCOME_APPLIED)
 		(void)puts("the configuration is not applied");
 	else if (json_object_size(a->nodes.objects) == 0)
@@ -249,8 +273,33 @@ static void on_begin(void *ctx)
 
 	m->is_synced = false;
 	(void)json_object_clear(m->objects);
-	if (m == &m->applied->nodes)
-		memset(m->applied->n_reports, 0, sizeof(m->applied->n_reports));
+	if (m != &m->applied->nodes)
+		return;
+	memset(m->applied->n_reports, 0, sizeof(m->applied->n_reports));
+	(void)json_object_clear(m->applied->withdrawn);
+}
+
+/* object is NULL if it was deleted. */
+static void update_node(struct applied *a, const char *name, const json_t *object)
+{
+	const json_t *previous = json_object_get(a->nodes.objects, name);
+	json_t *kept;
+
+	if (previous)
+		a->n_reports[read_report(previous, NULL)]--;
+	(void)json_object_del(a->withdrawn, name);
+	if (!object || has_unconfirmed_withdrawal(object)) {
+		(void)json_object_del(a->nodes.objects, name);
+		if (object)
+			(void)json_object_set_new(a->withdrawn, name, json_true());
+		return;
+	}
+	kept = json_deep_copy(object);
+	/* The watch reads only a part of the spec, which read_report() would take for fields that the CRD hides. */
+	(void)json_object_del(kept, "spec");
+	(void)json_object_del(json_object_get(kept, "metadata"), "managedFields");
+	a->n_reports[read_report(kept, NULL)]++;
+	(void)json_object_set_new(a->nodes.objects, name, kept);
 }
 
 static void on_event(void *ctx, enum kube_event event, const json_t *object)
@@ -258,13 +307,10 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 	struct mirror *m = ctx;
 	struct applied *a = m->applied;
 	const char *name = text_at(json_object_get(object, "metadata"), "name");
-	const json_t *previous = json_object_get(m->objects, name);
 
-	if (m == &a->nodes && previous)
-		a->n_reports[read_report(previous, NULL)]--;
-	if (m == &a->nodes && event != KUBE_DELETED)
-		a->n_reports[read_report(object, NULL)]++;
-	if (event == KUBE_DELETED)
+	if (m == &a->nodes)
+		update_node(a, name, event == KUBE_DELETED ? NULL : object);
+	else if (event == KUBE_DELETED)
 		(void)json_object_del(m->objects, name);
 	else
 		(void)json_object_set_new(m->objects, name, json_deep_copy(object));
@@ -288,10 +334,16 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 	m->failure = error->err;
 }
 
-JSON_MASK(metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"generation", NULL});
+JSON_MASK(manager_mask, {"manager", NULL});
+JSON_MASK(metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
+	{"managedFields", &manager_mask});
+JSON_MASK(name_mask, {"name", NULL});
+JSON_MASK(spec_mask, {"pools", &name_mask}, {"addressPools", &name_mask},
+	{"networks", &name_mask});
 JSON_MASK(status_mask, {"observedGeneration", NULL}, {"conditions", NULL}, {"nodes", NULL},
 	{"networks", NULL});
-JSON_MASK(object_mask, {"metadata", &metadata_mask}, {"status", &status_mask});
+JSON_MASK(object_mask, {"metadata", &metadata_mask}, {"spec", &spec_mask},
+	{"status", &status_mask});
 
 static void mirror_start(struct mirror *m, struct applied *a, const char *resource)
 {
@@ -319,12 +371,14 @@ int applied_wait(struct operatord *o)
 	a.deadline.data = &o->daemon;
 	(void)uv_timer_start(
 		&a.deadline, on_deadline, (uint64_t)o->options->wait_applied_s * 1000, 0);
+	a.withdrawn = json_object();
 	mirror_start(&a.nodes, &a, NODE_CONFIGS);
 	if (a.config_name)
 		mirror_start(&a.configs, &a, CLUSTER_CONFIGS);
 	(void)daemon_run(&o->daemon);
 	print_result(&a);
 	is_applied = outcome_of(&a) == OUTCOME_APPLIED;
+	json_decref(a.withdrawn);
 	json_decref(a.nodes.objects);
 	json_decref(a.configs.objects);
 	return is_applied ? EXIT_SUCCESS : EXIT_FAILURE;

@@ -24,7 +24,11 @@ spec:
   hostNetwork: true # as netclaim, it does not wait for the cluster's network plugin
   tolerations:
     - operator: Exists
-      effect: NoSchedule # not those of a node that is unreachable
+      effect: NoSchedule
+    # This matches no taint. Without it, the API server adds a toleration that lets the pod be scheduled on a dead node.
+    - key: node.kubernetes.io/unreachable
+      value: never
+      effect: NoExecute
   affinity:
     podAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:

@@ -61,6 +61,9 @@ void usage_describe_holder(const struct usage *u, struct buf *to)
 	buf_printf(to, "; if %s run 'kubectl netclaim release %s'",
 		u->holder->exists && u->holder->report == REPORT_NONE
 			? "netclaim is not meant to run there, leave it out by a nodeSelector and"
+		: u->holder->is_node && !u->holder->is_down &&
+				row_has_unconfirmed_withdrawal(u->holder)
+			? "netclaim no longer runs there,"
 			: "that machine is off,",
 		u->holder->name);
 }

@@ -27,7 +27,7 @@
 #define LEDGER_NAME    "netclaim-addresses"
 #define LEDGER_KEY     "parts.json"
 /* An annotation of the ConfigMap, which `kubectl netclaim release` sets: the name of a node that was
- * deleted or has never reported. The operator frees its addresses and removes the annotation. */
+ * deleted, has never reported, or no longer runs netclaim. The operator frees its addresses and removes the annotation. */
 #define LEDGER_RELEASE "netclaim-release-node"
 
 /* Part of the format. The operator's Role names each page: LEDGER_NAME-0 and so on. */

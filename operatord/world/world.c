@@ -468,6 +468,11 @@ bool row_is_muted(const struct row *row)
 	return row->is_node && !row->is_down && row->owner && row->owner->unstorable;
 }
 
+bool row_has_unconfirmed_withdrawal(const struct row *row)
+{
+	return !row->owner && !row->has_pools && row->status.is_stale;
+}
+
 const char *row_absence(const struct row *row)
 {
 	if (!row->is_node)

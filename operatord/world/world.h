@@ -302,6 +302,8 @@ bool row_is_current(const struct row *row);
 json_t *row_new_address_pools(const struct row *row);
 /* Why the node cannot give up addresses, such as "is not Ready"; NULL if it is alive. */
 const char *row_absence(const struct row *row);
+/* Whether no ClusterConfig selects the node any more, and the node has not confirmed the removal of its pools. */
+bool row_has_unconfirmed_withdrawal(const struct row *row);
 /* Whether the node may be well, but another CRD keeps it from reporting. */
 bool row_is_muted(const struct row *row);
 /* Whether a NodeConfig with an older spec lacks the node's present part. */

@@ -90,12 +90,13 @@ static void share_fixed_addresses(struct world *w)
 		row->compared = 0;
 }
 
-/* An existing node that has reported must be not Ready and tainted; the annotation is not enough. */
+/* The annotation is enough only for a node from which no report is expected. Others must be not Ready and tainted. */
 static bool is_declared_off(const struct world *w, const struct row *row)
 {
 	return row->is_out_of_service ||
 	       (str_equal(w->ledger.released, row->name) &&
-		       (!row->is_node || !row->exists || row->report == REPORT_NONE));
+		       (!row->is_node || !row->exists || row->report == REPORT_NONE ||
+			       row_has_unconfirmed_withdrawal(row)));
 }
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
@@ -231,6 +232,8 @@ uint64_t world_plan(struct world *w)
 			compare_spec(row);
 		if (must_compare || row->is_kept != was_kept)
 			world_touch(w, row);
+		if (row->status.is_stale && !row->is_silent)
+			next = MIN(next, row->unanswered_ms + SILENT_MS);
 	}
 	return next;
 }

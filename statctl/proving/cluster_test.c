@@ -323,15 +323,34 @@ static void run_waves(const struct cluster_test *t)
 
 /* --- all of it ---------------------------------------------------------------------------- */
 
-JSON_MASK(tested_status_mask, {"conditions", NULL}, {"addresses", NULL}, {"networks", NULL});
+JSON_MASK(tested_status_mask, {"conditions", NULL}, {"addresses", NULL}, {"networks", NULL},
+	{"observedGeneration", NULL});
 JSON_MASK(tested_node_mask, {"metadata", &name_mask}, {"status", &tested_status_mask});
-JSON_MASK(driver_name_mask, {"driverName", NULL});
-JSON_MASK(tested_config_mask, {"metadata", &name_mask}, {"spec", &driver_name_mask},
+JSON_MASK(tested_manager_mask, {"manager", NULL});
+JSON_MASK(tested_metadata_mask, {"name", NULL}, {"generation", NULL},
+	{"managedFields", &tested_manager_mask});
+JSON_MASK(tested_spec_mask, {"driverName", NULL}, {"pools", &name_mask},
+	{"addressPools", &name_mask}, {"networks", &name_mask});
+JSON_MASK(tested_config_mask, {"metadata", &tested_metadata_mask}, {"spec", &tested_spec_mask},
 	{"status", &tested_status_mask});
 JSON_MASK(tested_group_mask, {"spec", NULL}, {"status", &tested_status_mask});
 
+/* Keeps only the fields that offer_node() reads, because a large cluster has many NodeConfigs. */
+static void keep_node_config(void *ctx, const json_t *config)
+{
+	struct relay_list *list = ctx;
+
+	if (!has_unconfirmed_withdrawal(config))
+		(void)json_array_append_new(list->items,
+			json_pack("{s{ss} s{sO*} sO*}", "metadata", "name", object_name(config),
+				"spec", "driverName", json_at(config, "spec", "driverName"),
+				"status", json_object_get(config, "status")));
+}
+
 static int read_networks(struct cluster_test *t, struct err *err)
 {
+	t->lists[TEST_NODE_CONFIGS].each = keep_node_config;
+	t->lists[TEST_NODE_CONFIGS].ctx = &t->lists[TEST_NODE_CONFIGS];
 	relay_read_lists(t->lists, N_TEST_LISTS);
 	for (int i = TEST_NODES; i <= TEST_CLUSTER_CONFIGS; i++)
 		if (t->lists[i].err.kind != ERR_NONE &&

@@ -6,12 +6,15 @@ import json
 import subprocess
 import time
 
+import pytest
 import yaml
 
+from helm_chart import each_helm, helm_path
 from manifest_cases import CLUSTER_CONFIGS
-from operator_netclaim import LEDGER, NODES, USER
+from netclaim import DRIVER
+from operator_netclaim import CONFIGS, LEDGER, NODES, USER
 from played_nodes import REFUSED, TAINT, part_of, span
-from procs import BUILD, ROOT
+from procs import BUILD, ROOT, wait_for
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-209"}
@@ -147,6 +150,51 @@ def test_release_of_a_deleted_node(played, plugin):
     assert "no node named c" in plugin("release c", 1)
     plugin("release a")
     played.wait(lambda: played["b"].pods == ["192.168.1.200"])
+
+
+def remove_netclaim_from_a(played, plugin):
+    """As a narrower nodeSelector of the chart does. The node stays Ready, and holds an address."""
+    played.join("b", netclaim="yes")
+    start(played, DNS, nodes="a")
+    played.start_pods("a", "dns")
+    del played["a"]
+    assert "is Ready" in plugin("release a", 1)
+    selector = {"matchLabels": {"netclaim": "yes"}}
+    played.operator.patch(f"{CONFIGS}/all", {"spec": {"nodeSelector": selector}})
+    played.wait(lambda: "networks" not in played.cluster.get(f"{NODES}/a")["spec"])
+    played.wait_status("Complete")
+
+
+def test_release_of_a_node_without_netclaim(played, plugin, cluster, namespace):
+    remove_netclaim_from_a(played, plugin)
+    done = wait_applied(played.operator, 20)
+    assert done.returncode == 0 and "kubectl netclaim release a" in done.stdout, done.stdout
+
+    labels = {"app.kubernetes.io/name": "netclaim"}
+    cluster.make_pod(namespace, "netclaim", node="a", metadata={"labels": labels})
+    assert "is Ready" in plugin("release a", 1)
+    cluster.delete_pod(namespace, "netclaim")
+
+    claims = f"/apis/resource.k8s.io/v1/namespaces/{namespace}/resourceclaims"
+    spec = {"devices": {"requests": [{"name": "dns", "exactly": {"deviceClassName": "dns"}}]}}
+    cluster.ok("POST", claims, {"metadata": {"name": "old"}, "spec": spec})
+    result = {"request": "dns", "driver": DRIVER, "pool": "a", "device": "dns-0"}
+    status = {"allocation": {"devices": {"results": [result]}}}
+    played.operator.patch(f"{claims}/old/status", {"status": status})
+    assert f"claim {namespace}/old still has a device" in plugin("release a", 1)
+    cluster.ok("DELETE", f"{claims}/old")
+
+    assert played.ledger()["a"] == {"192.168.1.200"}
+    plugin("release a")
+    played.start_pods("b", "dns")
+    assert not cluster.get(f"{NODES}/a")
+
+
+@pytest.mark.second_tier("unequal nodes")
+def test_status_advises_the_release_of_a_node_without_netclaim(played, plugin):
+    remove_netclaim_from_a(played, plugin)
+    advice = "if netclaim no longer runs there, run 'kubectl netclaim release a'"
+    wait_for(lambda: advice in json.dumps(played.operator.status("all")), 90, advice)
 
 
 def test_networks_warns_without_an_operator(played, plugin):
@@ -337,3 +385,23 @@ def test_counts_are_written_at_most_every_five_seconds(played):
     assert 1 <= count <= 1 + (time.monotonic() - begun) // 5
     played.wait_status(f'"used": {sum(len(m.pods + m.waiting) for m in played.values())}}}')
     assert writes_in(6, lambda: played.set_reachable("a", True)) == 0
+
+
+@each_helm
+def test_pod_of_helm_test_avoids_an_unreachable_node(played, cluster, namespace, helm):
+    def taints(state):
+        key = f"node.kubernetes.io/{state}"
+        return [{"key": key, "effect": effect} for effect in ("NoSchedule", "NoExecute")]
+
+    argv = [helm_path(helm), "template", ROOT / "k8s", "--kube-version=1.36.0"]
+    text = subprocess.check_output([*argv, "--show-only=templates/test.yaml"])
+    tolerations = yaml.safe_load(text)["spec"]["tolerations"]
+    # The label comes with the taints, so the scheduler never sees the pod's node without them.
+    labels = {"dead": "yes"}
+    cluster.make_node("a")
+    change = {"metadata": {"labels": labels}, "spec": {"taints": taints("unreachable")}}
+    played.operator.patch("/api/v1/nodes/a", change)
+    cluster.make_pod(namespace, "test", spec={"tolerations": tolerations, "nodeSelector": labels})
+    cluster.wait_pending(namespace, "test", 20)
+    played.set_taints("a", *taints("not-ready"))  # as without a network plugin
+    cluster.wait_bound(namespace, "test")

@@ -11,6 +11,16 @@ bool is_written_by_operator(const json_t *object)
 	return json_find_by(entries, "manager", OPERATOR_FIELD_MANAGER) != NULL;
 }
 
+bool has_unconfirmed_withdrawal(const json_t *object)
+{
+	const json_t *spec = json_object_get(object, "spec"),
+		     *observed = json_at(object, "status", "observedGeneration");
+
+	return is_written_by_operator(object) && !json_object_get(spec, "pools") &&
+	       !json_object_get(spec, "addressPools") && !json_object_get(spec, "networks") &&
+	       observed && !json_equal(observed, json_at(object, "metadata", "generation"));
+}
+
 const json_t *find_condition(const json_t *status, const char *type)
 {
 	return json_find_by(json_object_get(status, "conditions"), "type", type);

@@ -61,6 +61,9 @@
 #define ANNOTATION_LACKED_CODES "netclaim-lacked-codes"
 
 bool is_written_by_operator(const json_t *object);
+/* Whether the operator has removed all pools and networks, and the node has not confirmed that. This state lasts if netclaim
+ * was removed from the node at the same time. The status then describes networks that the node no longer offers. */
+bool has_unconfirmed_withdrawal(const json_t *object);
 /* NULL if the status has no condition of this type. */
 const json_t *find_condition(const json_t *status, const char *type);
 /* An annotation of any object, or NULL. */

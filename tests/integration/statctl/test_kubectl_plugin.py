@@ -2,6 +2,8 @@
 """k8s/kubectl-netclaim with a stub of kubectl: which pods it asks, in which cluster, and its exit status."""
 import ipaddress
 import json
+import os
+import select
 import subprocess
 
 import pytest
@@ -383,3 +385,23 @@ def test_pod_of_plan_mounts_only_what_it_reads(plugin, tmp_path):
     places = {each["name"]: each["mountPath"] for each in spec["containers"][0]["volumeMounts"]}
     mounts = {v["hostPath"]["path"]: places[v["name"]] for v in spec["volumes"] if "hostPath" in v}
     assert mounts == {p: f"/host{p}" for p in ("/run/netclaim", "/run/nri", "/proc/sys/net")}
+
+
+# Its "exec" is silent until the test opens a FIFO.
+KUBECTL_OF_SILENT_NODE = """#!/bin/sh
+case $1 in
+label) echo "True- ns netclaim-a image IfNotPresent" ;;
+exec) read -r _ <"$0.fifo"; exit 1 ;;
+esac
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.second_tier("unequal nodes")
+def test_summary_says_that_it_waits_for_a_node(plugin, tmp_path):
+    (tmp_path / "kubectl").write_text(KUBECTL_OF_SILENT_NODE)
+    os.mkfifo(tmp_path / "kubectl.fifo")
+    with subprocess.Popen([*plugin.command, "summary"], env=plugin.environment, stderr=subprocess.PIPE, text=True) as running:
+        has_spoken = select.select([running.stderr], [], [], 30)[0]
+        (tmp_path / "kubectl.fifo").write_text("\n")
+        assert has_spoken and "pod ns/netclaim-a has not answered" in running.stderr.read()

@@ -128,3 +128,21 @@ def test_plan_is_content_once_the_values_have_those_pools(tmp_path):
     old = {"pools": [{"name": "old", "filter": {}}]}
     _, plan = plan_over(tmp_path, old, "kubectl", {"networks": [LAN], "nodeConfig": old})
     assert "made by hand" not in json.dumps(plan)
+
+
+@pytest.mark.parametrize(
+    ("manager", "spec", "observed", "is_tested"),
+    [
+        ("netclaim-operatord", {}, 1, False),
+        ("netclaim-operatord", {}, 2, True),
+        ("netclaim-operatord", {"networks": [LAN]}, 1, True),
+        ("kubectl", {}, 1, True),
+    ],
+    ids=["removed", "current status", "changed", "made by hand"],
+)
+def test_node_from_which_netclaim_was_removed_is_left_out(manager, spec, observed, is_tested):
+    other = offering("b") | {"spec": spec}
+    other["metadata"] |= {"generation": 2, "managedFields": [{"manager": manager}]}
+    other["status"]["observedGeneration"] = observed
+    _, printed = run_on_cluster(["test"], [offering("a"), other], probe)
+    assert {row["node"] for row in printed["tests"]} == ({"a", "b"} if is_tested else {"a"})
