@@ -135,9 +135,9 @@ struct kube_link {
 /* The Events that kube_event.c has not sent yet. */
 struct event_queue {
 	struct kube *kube;
-	json_t *objects; /* an array; only the first Event is being sent */
+	json_t *objects; /* an array; only the oldest Event is being sent */
 	bool is_sending;
-	unsigned n_failures; /* failed attempts to send the first Event */
+	unsigned n_failures; /* failed attempts to send the oldest Event */
 	uv_timer_t retry;
 };
 

@@ -62,7 +62,7 @@ static char *describe_node(const struct row *row, const char *state, bool is_ove
 	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
 }
 
-/* A node that has not reported on this change may be unreachable, so the text does not claim that it works on it. */
+/* A node that has not reported on this change may be unreachable, so the text does not say that it is applying the change. */
 static char *awaited_text(const struct row *row)
 {
 	const bool has_reported = (row->has_spec || row_is_current(row)) &&
@@ -130,7 +130,7 @@ static void describe_shortage(const struct supply *s, struct buf *to)
 	buf_printf(to, "%s%s %s has no IPv%c address left for node %s", to->len ? "; " : "",
 		s->entry ? "network" : "address pool", s->pool, s->is_v6 ? '6' : '4', s->short_node);
 	if (s->n_short > 1)
-		buf_printf(to, " and %zu more", s->n_short - 1);
+		buf_printf(to, " and %zu more node%s", s->n_short - 1, plural(s->n_short - 1));
 	if (s->shortage && !s->per_node) {
 		buf_printf(to, ": %s", s->shortage);
 		return;

@@ -61,8 +61,8 @@ static void show_error(const struct history_entry *e, const struct facts *f)
 	char ago[AGO_SIZE];
 
 	if (e && e->error)
-		output_field("last error", TINT_BAD, "%s: %s",
-			output_ago(e->error_ms.v, f->now, ago), e->error);
+		output_field("last error", TINT_BAD, "%s%s: %s", output_ago(e->error_ms.v, f->now, ago),
+			e->error_ms.v < e->changed_ms.v ? ", at an earlier step" : "", e->error);
 }
 
 /* A process that is missing is often the reason, whatever the step is. */
@@ -86,7 +86,7 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 	cleanup_strlist struct strlist addresses = {0};
 
 	alloc_device(a, &device);
-	output_field("device", TINT_NONE, "%s%s%s", device.data, a->pod_if_name ? ", in the pod " : "",
+	output_field("device", TINT_NONE, "%s%s%s", device.data, a->pod_if_name ? ", in the pod as " : "",
 		a->pod_if_name ? a->pod_if_name : "");
 	alloc_addresses(a, &addresses);
 	for (size_t i = 0; i < addresses.n; i++)

@@ -654,8 +654,8 @@ static void join_group(struct policy_group *group, struct policy *p, const char 
 
 		if (n_left > 0)
 			section_remark(&spec, directions[d].field, REMARK_INCOMPLETE,
-				"the last %zu of its rules %s left out for %s, since a filter has at most %d rules with %d subnets and ports: join rules and subnets",
-				n_left, n_left == 1 ? "is" : "are", definition,
+				"%zu rule%s at its end %s left out for %s, since a filter has at most %d rules with %d subnets and ports: join rules and subnets",
+				n_left, plural(n_left), n_left == 1 ? "is" : "are", definition,
 				MAX_PACKET_RULES, MAX_PACKET_ENTRIES);
 	}
 }

@@ -150,9 +150,11 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 		pods[n_pods++] = &job->pod;
 	}
 	if (n_pods > 0) {
+		if (p->n_done > 0)
+			relay_progress("%zu of the cluster's %zu nodes are done", p->n_done,
+				p->n_nodes);
 		relay_progress(
-			"planning on %zu node%s, with a pod on each (nodes done: %zu of %zu)",
-			n_pods, plural(n_pods), p->n_done, p->n_nodes);
+			"planning on %zu node%s, with a pod on each", n_pods, plural(n_pods));
 		own_pods_start(pods, n_pods);
 		own_pods_ask(pods, requests, n_pods);
 		own_pods_delete();

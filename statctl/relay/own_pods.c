@@ -153,7 +153,7 @@ void own_pods_start(struct own_pod *const *pods, size_t n)
 		n_open += !pods[i]->failure;
 	}
 	while (n_open > 0) {
-		relay_progress("waiting for %zu of %zu pod%s to start", n_open, n, plural(n));
+		relay_progress("waiting for %zu pod%s to start", n_open, plural(n_open));
 		(void)poll(NULL, 0, PAUSE_MS);
 		n_open = look_at_pods(pods, n, now_ms() - began_ms);
 	}

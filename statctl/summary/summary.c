@@ -152,7 +152,8 @@ static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_re
 {
 	const json_t *status = json_object_get(config, "status"),
 		     *rollout = find_condition(status, CONDITION_ROLLOUT);
-	const int selected = number_at(status, "nodes", "selected");
+	const int selected = number_at(status, "nodes", "selected"),
+		  ready = selected - number_at(status, "nodes", "notReady");
 	const char *message = text_at(rollout, "message"), *name = object_name(config);
 	json_t *hidden = judge_fields_of_cluster(config);
 
@@ -173,16 +174,15 @@ static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_re
 			"ClusterConfig %s selects no node: check its nodeSelector", name);
 	if (str_equal(text_at(rollout, "status"), "True"))
 		return make_part(RESULT_GOOD, "ClusterConfig %s is rolled out to %d node%s%s%s",
-			name, selected, plural((size_t)selected), *message ? "; " : "",
-			message);
+			name, ready, plural((size_t)ready), *message ? "; " : "", message);
 	if (!str_equal(text_at(rollout, "reason"), "InProgress"))
 		return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
 	/* While its pod restarts, a node reports daemons as missing, and advises to enable them. */
 	if (is_restarting)
 		message = "the rollout goes on when netclaim's pods have restarted";
-	return make_part(RESULT_IN_PROGRESS, "ClusterConfig %s was sent to %d of %d nodes%s%s",
-		name, number_at(status, "nodes", "updated"), selected, *message ? "; " : "",
-		message);
+	return make_part(RESULT_IN_PROGRESS, "ClusterConfig %s was sent to %d of %d node%s%s%s",
+		name, number_at(status, "nodes", "updated"), selected, plural((size_t)selected),
+		*message ? "; " : "", message);
 }
 
 /* During a rollout, a new network is offered nowhere at first. */

@@ -127,9 +127,13 @@ void summary_print(const json_t *summary)
 		output_field("pods", TINT_NONE, "not checked: %s", text_at(pods, "notChecked"));
 	else
 		output_field("pods", n_problems ? TINT_BAD : TINT_NONE,
-			"%d with devices, %d with a problem",
+			"%d with devices, %d with a problem%s",
 			(int)json_integer_value(json_object_get(pods, "withDevices")),
-			n_problems);
+			n_problems,
+			str_equal(text_at(json_object_get(summary, "daemons"), "result"),
+				RESULT_BAD)
+				? "; a node where netclaim is not ready may have more"
+				: "");
 	print_networks(json_object_get(summary, "networks"));
 	print_pod_problems(json_object_get(pods, "problems"));
 	output_blank();

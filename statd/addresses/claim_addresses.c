@@ -421,7 +421,7 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 	taken_add_node(taken, &node);
 	of_node = ip_set_common(&ranges, &node);
 	if (of_node.n > 0)
-		needed = xasprintf(", the node needs %" PRIu64 " for its own addresses or next hops, such as %s",
+		needed = xasprintf(", the node needs %" PRIu64 " of them as its own addresses or next hops, such as %s",
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
 	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
 	(void)err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,

@@ -241,7 +241,7 @@ static const struct problem *find_outage(const struct alloc_row *row, bool bond_
 	return NULL;
 }
 
-/* NetworkReady is of a device with an interface: what the sandbox has.
+/* Only a device with an interface has NetworkReady, which describes that interface in the pod.
  * working_member: the member of the row's bond that has had its carrier longest; NULL: there is none. */
 static json_t *conditions_of(const struct alloc_row *row, bool has_interface, const struct alloc_row *working_member, int64_t now)
 {

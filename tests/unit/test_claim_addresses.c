@@ -410,7 +410,7 @@ static const struct taking swaps[] = {
 		.held = SECOND},
 	{.name = "the node has the other",
 		LAN(TWO),
-		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 for its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
+		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, the node needs 1 of them as its own addresses or next hops, such as 10.0.0.11, " HOST_MAC
 		" answers for 10.0.0.10" GIVE_MORE,
 		.own = FIRST,
 		.of_node = "10.0.0.11"},

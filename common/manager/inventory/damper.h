@@ -18,7 +18,7 @@ struct damper {
 	bool is_bad;       /* as the inventory has it */
 	bool is_known;     /* there was an event or a look */
 	bool is_failing;   /* as it was reported last */
-	bool stays_down;   /* it has failed for so long without a pause that it no longer flaps */
+	bool stays_down;   /* the present failure is too long to count as flapping */
 	bool is_watched;   /* the next look is due */
 	bool has_changed;  /* is_failing, since the last look */
 	unsigned n_drops;  /* times that it began to fail, without a long pause */

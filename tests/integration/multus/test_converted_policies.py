@@ -297,7 +297,7 @@ def test_limits():
     rules = [tcp(n) for n in range(1, 301)]
     done = Result(LAN, policy(ingress=rules))
     assert (done.filters["lan"], done.status) == ({"ingress": rules[:256]}, INCOMPLETE)
-    assert "the last 44 of its rules" in done.errors
+    assert "44 rules at its end" in done.errors
     done = Result(LAN, policy(ingress=[{"ports": [{}] * 16385}]))
     assert (done.filters["lan"], done.status) == ({"ingress": []}, INCOMPLETE)
     done = Result(LAN, policy(podSelector=DB, ingress=rules[:256], egress=rules[:1]))

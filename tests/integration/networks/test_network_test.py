@@ -100,14 +100,14 @@ SCARCE = {
         LAN | {"type": "sriov", "parent": PORT, "parameters": {"vf": {"mac": "02:00:00:00:00:42"}}},
         "fixed address",
     ),
-    "address": (LAN | {"range": "192.0.2.200"}, "one free address"),
+    "address": (LAN | {"range": "192.0.2.200"}, "two free addresses"),
     "statefulSet": (
         {"name": "lan", "ranges": [{"subnet": "10.7.0.0/24", "statefulSet": "default/db"}]},
-        "one free address",
+        "two free addresses",
     ),
-    "device": (LAN | {"count": 1}, "one free device"),
-    "share": (LAN | {"count": 1, "shared": True}, "one free device"),
-    "vf": (LAN | {"type": "sriov", "parent": PORT, "count": 1}, "one free device"),
+    "device": (LAN | {"count": 1}, "two free devices"),
+    "share": (LAN | {"count": 1, "shared": True}, "two free devices"),
+    "vf": (LAN | {"type": "sriov", "parent": PORT, "count": 1}, "two free devices"),
 }
 
 

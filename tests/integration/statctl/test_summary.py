@@ -158,3 +158,9 @@ def test_cluster_config_of_ciliums_operator(builddir, operators, spec, statuses,
     lists = {"deployments": operators, CLUSTER_CONFIGS: [config], NODE_CONFIGS: nodes}
     rollout = summary_of(builddir, lists)["rollouts"][0]
     assert rollout["result"] == result and text in rollout["message"], rollout
+
+
+def test_node_that_is_not_ready_does_not_count_as_rolled_out(builddir):
+    complete = [{"type": "RolledOut", "status": "True"}]
+    lists = cluster(conditions=complete, nodes={"selected": 2, "notReady": 1})
+    assert summary_of(builddir, lists)["rollouts"][0]["message"].endswith("rolled out to 1 node")
