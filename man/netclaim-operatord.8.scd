@@ -28,8 +28,8 @@ Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the co
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and the Event _Deleted_ or _Replaced_ report it. Do not
-run operatord beside an operator of Cilium whose network driver is enabled. An unselected node with addresses
-of a divided range keeps a NodeConfig without pools and networks, until it reports that no pod uses them.
+run operatord beside an operator of Cilium whose network driver is enabled. An unselected node that has addresses
+from operatord keeps a NodeConfig without pools and networks, until it reports that no pod uses them.
 
 operatord also compares all NodeConfigs with their ClusterConfigs every five minutes. While the selector of a ClusterConfig
 is invalid, its nodes keep their configuration. If a node moves to a ClusterConfig with another _vfCount_, operatord
@@ -387,8 +387,8 @@ refusal.
 	to 86400.
 
 	operatord waits at most this long until each node runs its NodeConfig, and prints the nodes that do not
-	and why. A refusal ends the wait at once. Nodes that have never reported, that only lack addresses or
-	a network, or that have not confirmed the operator's removal of all their networks, are printed but cause no failure.
+	and why. A refusal ends the wait at once. Nodes that have never reported, or that only lack addresses or
+	a network, are printed but cause no failure. The same holds for a node that is no longer selected and has not confirmed that.
 	*helm test* runs this.
 
 *--cluster-config*=_NAME_

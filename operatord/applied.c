@@ -245,9 +245,12 @@ static void print_result(const struct applied *a)
 	else if (json_object_size(a->nodes.objects) == 0)
 		(void)puts("no node has a configuration");
 	else
-		printf("the configuration is applied on %zu of %zu node%s\n", count_working(a),
-			json_object_size(a->nodes.objects),
-			plural(json_object_size(a->nodes.objects)));
+		printf("the configuration is applied on %zu of %zu node%s%s\n",
+			count_working(a), json_object_size(a->nodes.objects),
+			plural(json_object_size(a->nodes.objects)),
+			counted_nodes(a, "notReady") > 0
+				? "; a node that is not Ready counts by its last report"
+				: "");
 }
 
 /* --- watching ----------------------------------------------------------------------------- */
@@ -295,7 +298,7 @@ static void update_node(struct applied *a, const char *name, const json_t *objec
 		return;
 	}
 	kept = json_deep_copy(object);
-	/* The watch reads only a part of the spec, which read_report() would take for fields that the CRD hides. */
+	/* The mask has removed most fields of the spec, so read_report() would conclude that the CRD lacks them. */
 	(void)json_object_del(kept, "spec");
 	(void)json_object_del(json_object_get(kept, "metadata"), "managedFields");
 	a->n_reports[read_report(kept, NULL)]++;

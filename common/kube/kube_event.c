@@ -10,7 +10,7 @@
 #define MAX_QUEUED      128
 #define MAX_NAME_PREFIX 237 /* a name has at most 253 bytes, of which the suffix takes 16 */
 #define MAX_RETRIES                                                                            \
-	120 /* with their pauses about an hour; the API server keeps Events that long */
+	120 /* the retries take about an hour; the API server keeps Events that long */
 #define NS_IN_MS 1000000
 
 /* The client chooses the name, so that a retry after a lost answer creates no second Event. As in Kubernetes' own

@@ -305,7 +305,7 @@ FIELDS_OF(alloc_row_fields){
 	REC_INT(struct alloc_row, carrier_ms, "CarrierSince", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when its carrier last returned, in milliseconds since 1970"),
 	REC_INT(struct alloc_row, recovered_ms, "RecoveredSince", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"when its router or its lease last returned, in milliseconds since 1970"),
+		"when it last regained its router or its lease, in milliseconds since 1970"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -25,7 +25,8 @@ spec:
   tolerations:
     - operator: Exists
       effect: NoSchedule
-    # This matches no taint. Without it, the API server adds a toleration that lets the pod be scheduled on a dead node.
+    # The API server lets a pod tolerate unreachable nodes, unless the pod has its own toleration with this key and effect.
+    # This one matches no taint, so the pod is not scheduled on a dead node.
     - key: node.kubernetes.io/unreachable
       value: never
       effect: NoExecute

@@ -119,7 +119,8 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 		wanted.status = "True";
 		wanted.reason = "Complete";
 		if (c->tally.down > 0)
-			*ret_text = xasprintf("nodes that are not Ready, and were not waited for: %zu", c->tally.down);
+			*ret_text = xasprintf("the rollout did not wait for %zu %s not Ready", c->tally.down,
+				c->tally.down == 1 ? "node that is" : "nodes that are");
 	}
 	wanted.message = *ret_text ? *ret_text : "";
 	return wanted;

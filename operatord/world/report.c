@@ -29,7 +29,8 @@ static bool has_status(const json_t *condition, const char *status)
 	return str_equal(text_at(condition, "status"), status);
 }
 
-/* A node whose spec has hidden fields goes on with them, and writes no status. --wait-applied passes no spec. */
+/* The status is also stale if the CRD lacks fields that the node has accepted, because the node then stops writing it.
+ * An object without a spec is judged by its generation alone. */
 static bool is_stale(const json_t *object)
 {
 	const json_t *status = json_object_get(object, "status"),

@@ -481,6 +481,8 @@ const char *row_absence(const struct row *row)
 		return "is not Ready";
 	if (!row->exists || row->report == REPORT_NONE)
 		return row_is_muted(row) ? "has no status while the CRD lacks fields" : "has not reported yet";
+	if (row_has_unconfirmed_withdrawal(row))
+		return "has not confirmed the removal of its networks";
 	return row->is_silent ? "has stopped reporting" : NULL;
 }
 

@@ -90,7 +90,8 @@ static void share_fixed_addresses(struct world *w)
 		row->compared = 0;
 }
 
-/* The annotation is enough only for a node from which no report is expected. Others must be not Ready and tainted. */
+/* Whether the node's addresses may be freed without its report. That needs the taint out-of-service, or the annotation
+ * LEDGER_RELEASE if no report is expected from the node. */
 static bool is_declared_off(const struct world *w, const struct row *row)
 {
 	return row->is_out_of_service ||

@@ -30,10 +30,10 @@ static char *why_skipped(const json_t *pool, int64_t n_free_addresses, const cha
 		return xstrdup(SKIPPED_FIXED);
 	if (n_free_addresses < 2)
 		return xstrdup(
-			"it has fewer than two free addresses, and a test never takes the last one");
+			"the network has fewer than two free addresses, and a test never takes the last one");
 	if (json_integer_value(json_object_get(pool, "freeDevices")) < 2)
 		return xstrdup(
-			"the node has fewer than two free devices of it, and a test never takes the last one");
+			"the node has fewer than two free devices of the network, and a test never takes the last one");
 	if (!network_allows_namespace(settings, namespace))
 		return xasprintf("its limits do not allow the namespace %s%s", namespace,
 			str_equal(namespace, RUN_NAMESPACE)

@@ -167,12 +167,13 @@ def remove_netclaim_from_a(played, plugin):
 
 def test_release_of_a_node_without_netclaim(played, plugin, cluster, namespace):
     remove_netclaim_from_a(played, plugin)
+    played.wait_status("removal of its networks; if netclaim no longer runs there", '"held": 1')
     done = wait_applied(played.operator, 20)
     assert done.returncode == 0 and "kubectl netclaim release a" in done.stdout, done.stdout
 
     labels = {"app.kubernetes.io/name": "netclaim"}
     cluster.make_pod(namespace, "netclaim", node="a", metadata={"labels": labels})
-    assert "is Ready" in plugin("release a", 1)
+    assert "still on node a" in plugin("release a", 1)
     cluster.delete_pod(namespace, "netclaim")
 
     claims = f"/apis/resource.k8s.io/v1/namespaces/{namespace}/resourceclaims"
@@ -191,10 +192,12 @@ def test_release_of_a_node_without_netclaim(played, plugin, cluster, namespace):
 
 
 @pytest.mark.second_tier("unequal nodes")
-def test_status_advises_the_release_of_a_node_without_netclaim(played, plugin):
-    remove_netclaim_from_a(played, plugin)
-    advice = "if netclaim no longer runs there, run 'kubectl netclaim release a'"
-    wait_for(lambda: advice in json.dumps(played.operator.status("all")), 90, advice)
+def test_silent_node_is_named_without_a_further_event(played):
+    start(played, DNS, nodes="a")
+    played.start_pods("a", "dns")
+    played.configure(DNS | {"mtu": 1400})
+    text = "held by node a, which has stopped reporting"
+    wait_for(lambda: text in json.dumps(played.operator.status("all")), 70, text)
 
 
 def test_networks_warns_without_an_operator(played, plugin):
