@@ -136,9 +136,11 @@ def test_plan_is_content_once_the_values_have_those_pools(tmp_path):
         ("netclaim-operatord", {}, 1, False),
         ("netclaim-operatord", {}, 2, True),
         ("netclaim-operatord", {"networks": [LAN]}, 1, True),
+        ("netclaim-operatord", {"pools": [{"name": "lan"}]}, 1, True),
+        ("netclaim-operatord", {"addressPools": [{"name": "lan"}]}, 1, True),
         ("kubectl", {}, 1, True),
     ],
-    ids=["removed", "current status", "changed", "made by hand"],
+    ids=["removed", "current status", "networks", "pools", "address pools", "made by hand"],
 )
 def test_node_from_which_netclaim_was_removed_is_left_out(manager, spec, observed, is_tested):
     other = offering("b") | {"spec": spec}
