@@ -17,7 +17,7 @@ JSON_MASK(owner_mask, {"namespace", NULL}, {"name", NULL}, {"uid", NULL},
 	{"creationTimestamp", NULL});
 JSON_MASK(requests_mask, {"requests", NULL});
 JSON_MASK(claim_spec_mask, {"devices", &requests_mask});
-JSON_MASK(result_mask, {"driver", NULL}, {"adminAccess", NULL});
+JSON_MASK(result_mask, {"driver", NULL}, {"pool", NULL}, {"adminAccess", NULL});
 JSON_MASK(results_mask, {"results", &result_mask});
 JSON_MASK(allocation_mask, {"devices", &results_mask});
 JSON_MASK(device_status_mask, {"driver", NULL}, {"conditions", NULL});
@@ -41,7 +41,7 @@ const struct json_mask *const pod_problems_claim_mask = &claim_mask,
 void pod_problems_init(struct pod_problems *p, const char *driver_name)
 {
 	*p = (struct pod_problems){driver_name, json_object(), json_object(), json_object(),
-		json_object(), json_array(), json_object()};
+		json_object(), json_array(), json_object(), json_object()};
 }
 
 /* The caller frees the result. */
@@ -147,7 +147,8 @@ void pod_problems_add_claim(void *ctx, const json_t *claim)
 	cleanup_free char *name = full_name(claim, object_name(claim));
 	cleanup_free char *pod = full_name(claim,
 		text_at(json_array_get(json_object_get(status, "reservedFor"), 0), "name"));
-	bool is_ours = false, has_device = false;
+	const char *node = NULL; /* a pool has the name of its node */
+	bool is_ours = false;
 
 	JSON_FOR_EACH (request, json_object_get(json_at(claim, "spec", "devices"), "requests"))
 		is_ours |= str_has_suffix(
@@ -155,18 +156,42 @@ void pod_problems_add_claim(void *ctx, const json_t *claim)
 			p->driver_name);
 	JSON_FOR_EACH (
 		result, json_object_get(json_at(status, "allocation", "devices"), "results"))
-		has_device |= str_equal(text_at(result, "driver"), p->driver_name) &&
-			      !json_is_true(json_object_get(result, "adminAccess"));
-	if (is_ours || has_device)
+		if (str_equal(text_at(result, "driver"), p->driver_name) &&
+			!json_is_true(json_object_get(result, "adminAccess")))
+			node = text_at(result, "pool");
+	if (is_ours || node)
 		(void)json_object_set_new(p->wanted, name,
 			json_string(text_at(json_object_get(claim, "metadata"), "uid")));
-	if (!has_device || json_array_size(json_object_get(status, "reservedFor")) == 0)
+	if (!node || json_array_size(json_object_get(status, "reservedFor")) == 0)
 		return;
-	(void)json_object_set_new(p->served, pod, json_true());
+	(void)json_object_set_new(p->served, pod, json_string(node));
 	add_further_users(p, claim, json_object_get(status, "reservedFor"));
 	JSON_FOR_EACH (device, json_object_get(status, "devices"))
 		if (str_equal(text_at(device, "driver"), p->driver_name))
 			add_conditions(p, pod, json_object_get(device, "conditions"));
+}
+
+/* --- nodes -------------------------------------------------------------------------------- */
+
+void pod_problems_add_node(void *ctx, const json_t *node)
+{
+	struct pod_problems *p = ctx;
+
+	if (!object_is_ready(node))
+		(void)json_object_set_new(p->down, object_name(node), json_true());
+}
+
+/* This problem replaces any other, because the status of such a pod's claims is out of date. */
+static void add_pods_of_down_nodes(struct pod_problems *p)
+{
+	JSON_FOR_EACH_MEMBER (pod, node, p->served)
+		if (json_object_get(p->down, json_string_value(node))) {
+			cleanup_free char *problem =
+				xasprintf("its node %s is not Ready", json_string_value(node));
+
+			(void)json_object_del(p->problems, pod);
+			add_problem(p, pod, problem, "");
+		}
 }
 
 /* --- Pending pods ------------------------------------------------------------------------- */
@@ -307,6 +332,7 @@ json_t *pod_problems_end(struct pod_problems *p, const json_t *left)
 		0);
 	json_t *listed = json_array(), *result;
 
+	add_pods_of_down_nodes(p);
 	JSON_FOR_EACH (pod, p->pending)
 		judge_pending(p, pod);
 	JSON_FOR_EACH (name, names)
@@ -330,5 +356,6 @@ json_t *pod_problems_end(struct pod_problems *p, const json_t *left)
 	json_decref(p->minor);
 	json_decref(p->pending);
 	json_decref(p->events);
+	json_decref(p->down);
 	return result;
 }

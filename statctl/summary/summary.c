@@ -2,7 +2,7 @@
 /*
  * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. So a healthy
  * cluster costs no list with an item for each node. NodeConfigs are read only where they are made by hand or by Cilium's
- * operator, and netclaim's pods only if some are not ready.
+ * operator, and netclaim's pods and the Nodes only if some of these pods are not ready.
  */
 #include "statctl/summary/summary.h"
 
@@ -24,6 +24,7 @@ enum {
 	OF_REFUSALS,
 	N_FIRST_LISTS,
 	OF_DAEMON_PODS = N_FIRST_LISTS,
+	OF_NODES,
 	OF_NODE_CONFIGS,
 	OF_EVENTS,
 	N_SUMMARY_LISTS
@@ -277,6 +278,8 @@ static void note_node_config(void *ctx, const json_t *config)
 	const json_t *status = json_object_get(config, "status");
 	struct node_configs *configs = ctx;
 
+	if (has_unconfirmed_withdrawal(config))
+		return;
 	if (!configs->hidden)
 		configs->hidden = judge_fields(config, json_object_get(config, "spec"),
 			"NodeConfig", CONDITION_ACCEPTED);
@@ -369,17 +372,17 @@ static void add_node_configs(
 JSON_MASK(generation_mask, {"name", NULL}, {"generation", NULL}, {"creationTimestamp", NULL},
 	{"deletionTimestamp", NULL});
 JSON_MASK(status_only_mask, {"metadata", &generation_mask}, {"status", NULL});
-JSON_MASK(conditions_mask, {"conditions", NULL});
+JSON_MASK(conditions_mask, {"conditions", NULL}, {"observedGeneration", NULL});
 JSON_MASK(node_name_mask, {"nodeName", NULL});
 JSON_MASK(readiness_mask, {"metadata", &generation_mask}, {"spec", &node_name_mask},
 	{"status", &conditions_mask});
-/* Of managedFields, only the lists of own_fields.h. */
+/* Of managedFields, only the manager and the lists of own_fields.h. */
 JSON_MASK(field_list_mask, {"f:" CONDITION_FIELDS, NULL});
 JSON_MASK(managed_types_mask, {"k:{\"type\":\"" CONDITION_ROLLOUT "\"}", &field_list_mask},
 	{"k:{\"type\":\"" CONDITION_ACCEPTED "\"}", &field_list_mask});
 JSON_MASK(managed_conditions_mask, {"f:conditions", &managed_types_mask});
 JSON_MASK(managed_status_mask, {"f:status", &managed_conditions_mask});
-JSON_MASK(managed_mask, {"fieldsV1", &managed_status_mask});
+JSON_MASK(managed_mask, {"manager", NULL}, {"fieldsV1", &managed_status_mask});
 JSON_MASK(managed_metadata_mask, {"name", NULL}, {"generation", NULL},
 	{"managedFields", &managed_mask});
 JSON_MASK(cluster_config_mask, {"metadata", &managed_metadata_mask}, {"spec", NULL},
@@ -417,6 +420,10 @@ json_t *summary_make(const char *driver_name)
 			.mask = &readiness_mask,
 			.each = add_unready_pod,
 			.ctx = &unready},
+		[OF_NODES] = {.path = NULL,
+			.mask = &readiness_mask,
+			.each = pod_problems_add_node,
+			.ctx = &pods},
 		[OF_NODE_CONFIGS] = {.path = NULL,
 			.mask = &node_config_mask,
 			.each = note_node_config,
@@ -434,6 +441,7 @@ json_t *summary_make(const char *driver_name)
 	relay_read_lists(lists, N_FIRST_LISTS);
 	lists[OF_DAEMON_PODS].path =
 		has_unready_daemons(lists[OF_DAEMON_SETS].items) ? PATH_DAEMON_PODS : NULL;
+	lists[OF_NODES].path = lists[OF_DAEMON_PODS].path ? PATH_NODES : NULL;
 	has_cluster_config = json_array_size(lists[OF_CLUSTER_CONFIGS].items) > 0;
 	lists[OF_NODE_CONFIGS].path =
 		!has_cluster_config || lacks_operator(lists) ? PATH_NODE_CONFIGS : NULL;

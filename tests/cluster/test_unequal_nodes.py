@@ -158,7 +158,7 @@ def remove_netclaim_from_a(played, plugin):
     start(played, DNS, nodes="a")
     played.start_pods("a", "dns")
     del played["a"]
-    assert "is Ready" in plugin("release a", 1)
+    assert "Run netclaim there again" in plugin("release a", 1)
     selector = {"matchLabels": {"netclaim": "yes"}}
     played.operator.patch(f"{CONFIGS}/all", {"spec": {"nodeSelector": selector}})
     played.wait(lambda: "networks" not in played.cluster.get(f"{NODES}/a")["spec"])

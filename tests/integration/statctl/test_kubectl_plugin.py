@@ -405,3 +405,20 @@ def test_summary_says_that_it_waits_for_a_node(plugin, tmp_path):
         has_spoken = select.select([running.stderr], [], [], 30)[0]
         (tmp_path / "kubectl.fifo").write_text("\n")
         assert has_spoken and "pod ns/netclaim-a has not answered" in running.stderr.read()
+
+
+KUBECTL_OF_ONE_SILENT_NODE = """#!/bin/sh
+case $* in
+label*) printf 'True- ns netclaim-%s image IfNotPresent\\n' a b ;;
+exec*netclaim-b*) exec sleep 60 ;;
+exec*) echo "@netclaim hello" >&2; echo "the summary" ;;
+esac
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.second_tier("unequal nodes")
+def test_summary_asks_another_node_if_one_is_silent(plugin, tmp_path):
+    (tmp_path / "kubectl").write_text(KUBECTL_OF_ONE_SILENT_NODE)
+    done = subprocess.run([*plugin.command, "summary"], env=plugin.environment, capture_output=True, text=True, timeout=40, check=True)
+    assert done.stdout == "the summary\n" and done.stderr.endswith("Asking another node.\n")

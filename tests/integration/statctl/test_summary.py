@@ -113,6 +113,31 @@ def test_pod_that_shares_a_claim_or_stays_unattached_counts(builddir):
     assert "lacked an interface" in problems(["web"], unattached(600))["ns/web"]
 
 
+def test_pods_of_a_node_that_is_not_ready_count(builddir):
+    lists = cluster() | {"nodes": [], "resourceclaims": []}
+    lists["daemonsets"][0]["status"]["numberReady"] = 1
+    for node, is_ready in ("a", "True"), ("b", "Unknown"):
+        conditions = [{"type": "Ready", "status": is_ready}]
+        lists["nodes"].append({"metadata": {"name": node}, "status": {"conditions": conditions}})
+        status = {
+            "allocation": {"devices": {"results": [{"driver": DRIVER, "pool": node}]}},
+            "reservedFor": [{"name": f"on-{node}"}],
+        }
+        lists["resourceclaims"].append({"metadata": {"namespace": "ns"}, "status": status})
+    pods = summary_of(builddir, lists)["pods"]
+    assert pods["problems"] == [{"pod": "ns/on-b", "problem": "its node b is not Ready"}]
+    assert (pods["withDevices"], pods["withProblems"]) == (2, 1)
+
+
+@pytest.mark.parametrize(("observed", "result"), [(1, "good"), (2, "bad")])
+def test_old_status_of_a_removed_node_is_ignored(builddir, observed, result):
+    metadata = {"name": "a", "generation": 2, "managedFields": [{"manager": "netclaim-operatord"}]}
+    failed = {"type": "Applied", "status": "False"}
+    status = {"observedGeneration": observed, "conditions": [failed]}
+    lists = {NODE_CONFIGS: [{"metadata": metadata, "spec": {}, "status": status}]}
+    assert summary_of(builddir, lists)["rollouts"][0]["result"] == result
+
+
 def with_list_of_fields(kind, spec):
     """An object that has had networks, as the server shows it with Cilium's CRD."""
     condition = {f'k:{{"type":"{kind}"}}': {"f:fields": {".": {}, "f:networks.name": {}}}}
