@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "common/record/json_member.h"
+#include "operatord/restart_wait.h"
 #include "operatord/status/status.h"
 
 #define PAGE_SIZE        100
@@ -40,6 +41,8 @@ struct applied {
 	json_t *withdrawn; /* a set of the names of NodeConfigs with an unconfirmed withdrawal; `nodes` lacks them */
 	size_t n_reports[REPORT_REFUSED + 1]; /* nodes by their enum report */
 	uv_timer_t deadline;
+	bool is_applied; /* this result is printed, and final */
+	struct restart_wait restart;
 };
 
 enum outcome { OUTCOME_OPEN, OUTCOME_APPLIED, OUTCOME_FAILED };
@@ -261,8 +264,22 @@ static void stop_watching(void *ctx)
 
 	kube_watch_free(a->nodes.watch);
 	kube_watch_free(a->configs.watch);
+	restart_wait_end(&a->restart);
 	kube_free(a->o->kube);
 	uv_close((uv_handle_t *)&a->deadline, NULL);
+}
+
+static void check_outcome(struct applied *a)
+{
+	if (a->is_applied || outcome_of(a) == OUTCOME_OPEN)
+		return;
+	a->is_applied = outcome_of(a) == OUTCOME_APPLIED;
+	if (a->is_applied)
+		print_result(a);
+	if (a->is_applied && a->o->options->then_status)
+		restart_wait_start(&a->restart, a->o, counted_nodes(a, "notReady"));
+	else
+		daemon_stop(&a->o->daemon);
 }
 
 static void on_deadline(uv_timer_t *timer)
@@ -317,8 +334,7 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 		(void)json_object_del(m->objects, name);
 	else
 		(void)json_object_set_new(m->objects, name, json_deep_copy(object));
-	if (outcome_of(a) != OUTCOME_OPEN)
-		daemon_stop(&a->o->daemon);
+	check_outcome(a);
 }
 
 static void on_synced(void *ctx, const char *resource_version UNUSED)
@@ -326,8 +342,7 @@ static void on_synced(void *ctx, const char *resource_version UNUSED)
 	struct mirror *m = ctx;
 
 	m->is_synced = true;
-	if (outcome_of(m->applied) != OUTCOME_OPEN)
-		daemon_stop(&m->applied->o->daemon);
+	check_outcome(m->applied);
 }
 
 static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_ms UNUSED)
@@ -364,7 +379,6 @@ int applied_wait(struct operatord *o)
 	struct applied a = {
 		.o = o, .config_name = o->options->cluster_config, .configs.is_synced = true};
 	struct err err;
-	bool is_applied;
 
 	o->kube = kube_new(o->loop, &o->access, &err);
 	if (!o->kube)
@@ -379,12 +393,12 @@ int applied_wait(struct operatord *o)
 	if (a.config_name)
 		mirror_start(&a.configs, &a, CLUSTER_CONFIGS);
 	(void)daemon_run(&o->daemon);
-	print_result(&a);
-	is_applied = outcome_of(&a) == OUTCOME_APPLIED;
+	if (!a.is_applied)
+		print_result(&a);
 	json_decref(a.withdrawn);
 	json_decref(a.nodes.objects);
 	json_decref(a.configs.objects);
-	return is_applied ? EXIT_SUCCESS : EXIT_FAILURE;
+	return a.is_applied ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
 int applied_fork_status(struct err *err)

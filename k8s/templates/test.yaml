@@ -22,6 +22,9 @@ spec:
   imagePullSecrets: {{ toJson . }}
   {{- end }}
   hostNetwork: true # as netclaim, it does not wait for the cluster's network plugin
+  {{- with .Values.nodeSelector }}
+  nodeSelector: {{ toJson . }} # a pod of netclaim on another node is about to end
+  {{- end }}
   tolerations:
     - operator: Exists
       effect: NoSchedule
@@ -49,6 +52,7 @@ spec:
         {{- if include "netclaim.configuresNodes" . }}
         - --cluster-config=netclaim
         {{- end }}
+        - --lease-namespace={{ .Values.namespace.name | default .Release.Namespace }} # where the DaemonSet is
         - --then-status
       securityContext:
         allowPrivilegeEscalation: false

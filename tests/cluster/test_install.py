@@ -37,9 +37,12 @@ def by_name(objects):
 
 
 def rendered(*options, chart=K8S):
-    """The chart's objects. The version is that of the oldest server, which helm does not ask here."""
-    return by_name(objects_in(run("helm", "template", "netclaim", chart, "--namespace", NAMESPACE, "--kube-version", "1.34.0",
-                                  "--include-crds", "--skip-tests", *options)))
+    """The chart's objects, without the permission of `helm test`, which the plain manifests lack and test_wait_applied.py tests.
+    The version is that of the oldest server, which helm does not ask here."""
+    objects = by_name(objects_in(run("helm", "template", "netclaim", chart, "--namespace", NAMESPACE, "--kube-version", "1.34.0",
+                                     "--include-crds", "--skip-tests", *options)))
+    del objects["Role", "netclaim-test"], objects["RoleBinding", "netclaim-test"]
+    return objects
 
 
 @pytest.fixture(scope="module")
@@ -192,6 +195,10 @@ def pods(*options):
              for (kind, name), given in objects.items() if kind in ("Pod", "DaemonSet", "Deployment")}
     assert found.keys() == {"netclaim", "netclaim-operator", "netclaim-names", "netclaim-test"}
     return found
+
+
+def test_pod_of_helm_test_has_the_node_selector():
+    assert pods("--set", "nodeSelector.lan=a")["netclaim-test"]["nodeSelector"]["lan"] == "a"
 
 
 @pytest.mark.parametrize(

@@ -4,9 +4,11 @@
 import subprocess
 
 import pytest
+import yaml
 
+from helm_chart import helm_path
 from operator_netclaim import CONFIGS, USER, OperatorNetclaim, spec_of
-from procs import BUILD
+from procs import BUILD, ROOT
 
 OF_CHART = "--cluster-config=netclaim"
 
@@ -66,6 +68,77 @@ def test_cluster_config(operator):
     operator.wait_owners(n1="next")
     operator.report("n1", accepted=False, message="bad range")
     check(waiting, 1, "node n1 refuses", "bad range")
+
+
+@pytest.fixture
+def then_status(operator, namespace, tmp_path, monkeypatch):
+    """Starts operatord --then-status, with a statctl that only prints its arguments."""
+    (tmp_path / "statctl").symlink_to("/bin/echo")
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    options = "--then-status", f"--lease-namespace={namespace}"
+    return lambda seconds, *more: start_waiting(operator, seconds, *options, *more)
+
+
+@pytest.fixture
+def report_pods(operator, cluster, namespace):
+    """Creates the chart's Role and a DaemonSet for two nodes. Returns a writer of its status."""
+    argv = [helm_path("helm4"), "template", ROOT / "k8s", "--kube-version=1.36.0"]
+    argv += [f"--namespace={namespace}", "--set=networks[0].name=lan"]
+    objects = yaml.safe_load_all(subprocess.check_output(argv))
+    made = {(each["kind"], each["metadata"]["name"]): each for each in objects if each}
+    binding = made["RoleBinding", "netclaim-test"]
+    binding["subjects"][0]["namespace"] = "kube-system"  # of the fixture's account
+    rbac = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}"
+    cluster.ok("POST", f"{rbac}/roles", made["Role", "netclaim-test"])
+    cluster.ok("POST", f"{rbac}/rolebindings", binding)
+    sets = f"/apis/apps/v1/namespaces/{namespace}/daemonsets"
+    cluster.ok("POST", sets, made["DaemonSet", "netclaim"])
+
+    def report(observed=1, updated=2, ready=2):
+        status = {"observedGeneration": observed, "desiredNumberScheduled": 2}
+        status |= {"updatedNumberScheduled": updated, "numberReady": ready}
+        operator.patch(f"{sets}/netclaim/status", {"status": status})
+
+    yield report
+    cluster.ok("DELETE", f"{sets}/netclaim")
+    cluster.ok("DELETE", f"{rbac}/roles/netclaim-test")
+    cluster.ok("DELETE", f"{rbac}/rolebindings/netclaim-test")
+
+
+def check_no_warning(waiting):
+    printed, _ = waiting.communicate(timeout=60)
+    assert waiting.returncode == 0 and "status --wait" in printed and "warning" not in printed
+
+
+def test_status_comes_after_the_restart(then_status, report_pods):
+    waiting = then_status(90)
+    for change, text in (
+        ({"observed": 0}, "0 of 2 updated"),
+        ({"updated": 1}, "1 of 2 updated"),
+        ({"ready": 1}, "2 of 2 updated, 1 ready"),
+    ):
+        report_pods(**change)
+        check(then_status(3), 0, text, "status --wait")
+    assert waiting.poll() is None
+    report_pods()
+    check_no_warning(waiting)
+
+
+def test_pod_of_a_dead_node_is_not_awaited(operator, then_status, report_pods):
+    operator.make_config("netclaim")
+    operator.start()
+    for name, is_ready in ("n1", "True"), ("n2", "False"):
+        operator.make_node(name)
+        status = {"conditions": [{"type": "Ready", "status": is_ready}]}
+        operator.patch(f"/api/v1/nodes/{name}/status", {"status": status})
+    operator.wait_rollout("netclaim", "Complete", selected=2, notReady=1)
+    operator.report("n1")
+    report_pods(ready=1)
+    check_no_warning(then_status(90, OF_CHART))
+
+
+def test_unreadable_daemon_set_is_no_failure(then_status):
+    check(then_status(90), 0, "cannot check whether", "forbidden", "status --wait")
 
 
 def test_without_access(operator):
