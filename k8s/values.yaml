@@ -147,7 +147,8 @@ resources: {}
 # Lists of options that are added to the command lines, by container as in `resources`. See docs/reference/options.md.
 extraArgs: {}
 
-# The labels of the nodes on which netclaim's own pods run; a network has its own `nodeSelector`. By default the pods run on all
+# The labels of the nodes on which netclaim's DaemonSet runs. They do not restrict the operator.
+# A network has its own `nodeSelector`. By default the pods run on all
 # nodes with Linux and an architecture of the image.
 # nodeSelector: {}
 

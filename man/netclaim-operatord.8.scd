@@ -400,9 +400,9 @@ refusal.
 *--then-status*
 	With *--wait-applied*: after a success, run statctl status for this node.
 
-	For the rest of the time of *--wait-applied*, operatord first waits until the pods of the DaemonSet
-	_netclaim_, in the namespace of *--lease-namespace*, are updated and ready. If that takes longer, as in a
-	large cluster, it prints a warning, which causes no failure.
+	Once the configuration is applied, operatord waits until the pods of the DaemonSet
+	_netclaim_, in the namespace of *--lease-namespace*, are updated and ready. If the timeout expires first, as in a
+	large cluster, it prints a warning and continues.
 
 	Then operatord runs *statctl status* from _PATH_, and exits with its status. statctl waits up to a minute for
 	this node to serve claims, and runs as the user who started operatord.

@@ -41,7 +41,7 @@ struct applied {
 	json_t *withdrawn; /* a set of the names of NodeConfigs with an unconfirmed withdrawal; `nodes` lacks them */
 	size_t n_reports[REPORT_REFUSED + 1]; /* nodes by their enum report */
 	uv_timer_t deadline;
-	bool is_applied; /* this result is printed, and final */
+	bool is_applied; /* success has been printed; later events cannot change it */
 	struct restart_wait restart;
 };
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * An incomplete restart is printed, but does not fail the test: in a large cluster, a healthy update takes longer than
+ * An unfinished restart causes a warning, but does not fail `helm test`: in a large cluster, a healthy update takes longer than
  * Helm waits.
  */
 #include "operatord/restart_wait.h"

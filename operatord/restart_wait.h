@@ -12,7 +12,7 @@ struct restart_wait {
 	char *note; /* why the restart is not known to be complete; otherwise NULL */
 };
 
-/* Stops the daemon when the restart is complete, or when the DaemonSet cannot be read. n_down is the number of nodes that are
+/* Ends operatord's event loop when the restart is complete, or when the DaemonSet cannot be read. n_down is the number of nodes that are
  * not Ready: that many pods need not become ready. */
 void restart_wait_start(struct restart_wait *w, struct operatord *o, json_int_t n_down);
 /* Prints a line unless the restart is complete. *w may be all zero. */

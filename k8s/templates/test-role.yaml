@@ -1,7 +1,7 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
 {{- /*
 Lets the pod of `helm test` watch the DaemonSet, to wait for a restart. These objects are not hooks, because
-`helm test --logs` takes each hook for a pod.
+`helm test --logs` treats every hook as a pod.
 */}}
 {{- include "netclaim.defaults" . }}
 {{- $namespace := .Values.namespace.name | default .Release.Namespace }}

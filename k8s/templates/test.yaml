@@ -23,7 +23,7 @@ spec:
   {{- end }}
   hostNetwork: true # as netclaim, it does not wait for the cluster's network plugin
   {{- with .Values.nodeSelector }}
-  nodeSelector: {{ toJson . }} # a pod of netclaim on another node is about to end
+  nodeSelector: {{ toJson . }} # avoids nodes from which an upgrade is removing netclaim
   {{- end }}
   tolerations:
     - operator: Exists

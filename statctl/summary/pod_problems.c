@@ -147,7 +147,7 @@ void pod_problems_add_claim(void *ctx, const json_t *claim)
 	cleanup_free char *name = full_name(claim, object_name(claim));
 	cleanup_free char *pod = full_name(claim,
 		text_at(json_array_get(json_object_get(status, "reservedFor"), 0), "name"));
-	const char *node = NULL; /* a pool has the name of its node */
+	const char *node = NULL; /* a DRA pool has the name of its node */
 	bool is_ours = false;
 
 	JSON_FOR_EACH (request, json_object_get(json_at(claim, "spec", "devices"), "requests"))
@@ -181,7 +181,7 @@ void pod_problems_add_node(void *ctx, const json_t *node)
 		(void)json_object_set_new(p->down, object_name(node), json_true());
 }
 
-/* This problem replaces any other, because the status of such a pod's claims is out of date. */
+/* A node that is not Ready cannot update its claims, so the problems that they report are replaced. */
 static void add_pods_of_down_nodes(struct pod_problems *p)
 {
 	JSON_FOR_EACH_MEMBER (pod, node, p->served)

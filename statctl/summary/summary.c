@@ -2,7 +2,7 @@
 /*
  * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. So a healthy
  * cluster costs no list with an item for each node. NodeConfigs are read only where they are made by hand or by Cilium's
- * operator, and netclaim's pods and the Nodes only if some of these pods are not ready.
+ * operator. The Nodes and netclaim's pods are read only if the DaemonSet has unready pods.
  */
 #include "statctl/summary/summary.h"
 

@@ -132,7 +132,7 @@ void summary_print(const json_t *summary)
 			n_problems,
 			str_equal(text_at(json_object_get(summary, "daemons"), "result"),
 				RESULT_BAD)
-				? "; there may be more where netclaim is not ready"
+				? "; nodes where netclaim is not ready may have unreported problems"
 				: "");
 	print_networks(json_object_get(summary, "networks"));
 	print_pod_problems(json_object_get(pods, "problems"));

@@ -390,7 +390,7 @@ def test_pod_of_plan_mounts_only_what_it_reads(plugin, tmp_path):
 # Its "exec" is silent until the test opens a FIFO.
 KUBECTL_OF_SILENT_NODE = """#!/bin/sh
 case $1 in
-label) echo "True- ns netclaim-a image IfNotPresent" ;;
+label) echo "True-@a ns netclaim-a image IfNotPresent" ;;
 exec) read -r _ <"$0.fifo"; exit 1 ;;
 esac
 """
@@ -404,7 +404,7 @@ def test_summary_says_that_it_waits_for_a_node(plugin, tmp_path):
     with subprocess.Popen([*plugin.command, "summary"], env=plugin.environment, stderr=subprocess.PIPE, text=True) as running:
         has_spoken = select.select([running.stderr], [], [], 30)[0]
         (tmp_path / "kubectl.fifo").write_text("\n")
-        assert has_spoken and "pod ns/netclaim-a has not answered" in running.stderr.read()
+        assert has_spoken and "Node a has not answered" in running.stderr.read()
 
 
 KUBECTL_OF_ONE_SILENT_NODE = """#!/bin/sh
