@@ -11,6 +11,7 @@ from operator_netclaim import CONFIGS, USER, OperatorNetclaim, spec_of
 from procs import BUILD, ROOT
 
 OF_CHART = "--cluster-config=netclaim"
+WITH_NETWORK = "--set=networks[0].name=lan"
 
 
 @pytest.fixture
@@ -79,13 +80,28 @@ def then_status(operator, namespace, tmp_path, monkeypatch):
     return lambda seconds, *more: start_waiting(operator, seconds, *options, *more)
 
 
+def chart_objects(namespace, *options):
+    """Renders the chart. Returns its objects by kind and name."""
+    argv = [helm_path("helm4"), "template", ROOT / "k8s", "--kube-version=1.36.0"]
+    printed = subprocess.check_output([*argv, f"--namespace={namespace}", *options])
+    objects = yaml.safe_load_all(printed)
+    return {(each["kind"], each["metadata"]["name"]): each for each in objects if each}
+
+
+@pytest.mark.parametrize("options", [[], [WITH_NETWORK]], ids=["no network", "a network"])
+def test_role_is_bound_to_the_account_of_the_test_pod(options):
+    made = chart_objects("mine", *options)
+    account = made["Pod", "netclaim-test"]["spec"]["serviceAccountName"]
+    assert ("ServiceAccount", account) in made
+    assert made["RoleBinding", "netclaim-test"]["subjects"] == [
+        {"kind": "ServiceAccount", "name": account, "namespace": "mine"}
+    ]
+
+
 @pytest.fixture
 def report_pods(operator, cluster, namespace):
     """Creates the chart's Role and a DaemonSet for two nodes. Returns a writer of its status."""
-    argv = [helm_path("helm4"), "template", ROOT / "k8s", "--kube-version=1.36.0"]
-    argv += [f"--namespace={namespace}", "--set=networks[0].name=lan"]
-    objects = yaml.safe_load_all(subprocess.check_output(argv))
-    made = {(each["kind"], each["metadata"]["name"]): each for each in objects if each}
+    made = chart_objects(namespace, WITH_NETWORK)
     binding = made["RoleBinding", "netclaim-test"]
     binding["subjects"][0]["namespace"] = "kube-system"  # of the fixture's account
     rbac = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{namespace}"
@@ -112,6 +128,7 @@ def check_no_warning(waiting):
 
 def test_status_comes_after_the_restart(then_status, report_pods):
     waiting = then_status(90)
+    check(then_status(3), 0, "0 of 0 updated", "status --wait")  # a new DaemonSet has no status
     for change, text in (
         ({"observed": 0}, "0 of 2 updated"),
         ({"updated": 1}, "1 of 2 updated"),
