@@ -3,6 +3,7 @@
 
 import json
 import re
+import runpy
 import signal
 import subprocess
 
@@ -97,6 +98,17 @@ def test_workflows_call_targets_that_exist():
     assert {"check", "check-part", "publish"} <= called <= set(targets.split())
     argv = ["make", "-s", "--no-print-directory", "check-list", "FORMAT=json"]
     assert json.loads(subprocess.check_output(argv, cwd=ROOT)) == [*parts.PARTS]
+
+
+def test_matrix_fetches_helm_before_it_tests_a_version_of_kubernetes(monkeypatch, tmp_path):
+    """Without Helm, the tests of the chart are skipped and the row still shows no failure."""
+    steps = []
+    monkeypatch.setattr(suites, "directory_of", lambda _: tmp_path)
+    monkeypatch.setattr(suites, "missing", lambda _suite, _dir, name, *_: steps.append(name) or [])
+    monkeypatch.setattr(suites, "cluster_tests", lambda *_, **_options: steps.append("tests") or [])
+    servers = runpy.run_path(str(ROOT / "tests/matrix"))["servers"]
+    servers("row", suites.BUILD, suites.OLDEST, ())
+    assert steps == [suites.OLDEST, "clients", "tests"]
 
 
 # tests/run with a `make test` and a rest of `make check` that each have one such test
