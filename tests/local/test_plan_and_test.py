@@ -141,6 +141,15 @@ def reasons_by_network(printed, result):
     return found
 
 
+def pods_without_address(rows):
+    """As one text, because pytest shortens a list or a dict in a failure's message."""
+    return "; ".join(
+        f"{row['network']} on {row['node']}: {row['address'].get('reason')}"
+        for row in rows
+        if row["address"]["result"] != "good"
+    )
+
+
 def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     drop_foreign_macs(cluster, "strict", switch("strict", "10.21.0.1"))
     switch("narrow", "10.22.0.1", mtu_of_nodes=9000)
@@ -174,16 +183,19 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     finally:
         for node in NODES:
             cluster.on_node("ip link delete lab", node)
-    failed = reasons_by_network(printed, "bad")
     assert status == 4, printed
+    rows = json.loads(printed)["tests"]
+    missing = pods_without_address(row for row in rows if row["network"] != "dns")
+    assert not missing, missing
+    failed = reasons_by_network(printed, "bad")
     for name, (_, cause) in mistakes.items():
         assert cause in failed[name], failed
     assert not failed["walled"], failed  # its pods answer ARP, but no ping
     assert "fixed address" in reasons_by_network(printed, "not-checked")["dns"]
-    for row in json.loads(printed)["tests"]:
+    for row in rows:
         if row["network"] in ("lan", *healthy):
             results = [row[check]["result"] for check in ("address", "router", "otherNode", "mtu")]
-            assert results == ["good"] * 4, row
+            assert results == ["good"] * 4, json.dumps(row)
             assert row["mtu"]["summary"] == ("9000" if row["network"] == "jumbo" else "1500")
 
 
