@@ -37,6 +37,11 @@ def from_release(version):
     return pytest.mark.parametrize("old", since(version), indirect=True)
 
 
+def of_release(version):
+    """For a behaviour that only this release has."""
+    return pytest.mark.parametrize("old", [version], indirect=True)
+
+
 def update(node, release):
     """Stops all daemons, and starts those of this release."""
     for daemon in reversed(node.daemons.values()):
@@ -117,7 +122,7 @@ def test_filter_stays_and_can_be_removed(procs, rundir, world, old, new):
         assert tables(use.pod) == []
 
 
-@from_release("0.5.0")
+@of_release("0.5.0")
 @pytest.mark.parametrize(
     "hurdle", ["none", "netnsd starts last", "netnsd is slow", "the pool is gone"]
 )
@@ -158,7 +163,7 @@ def test_running_pod_gets_new_rules_against_spoofing(procs, rundir, world, old, 
         assert [node.accepts(use, own(5)[0], port) for port in (80, 81)] == [True, False]
 
 
-@from_release("0.5.0")
+@of_release("0.5.0")
 def test_renamed_link_keeps_its_rules_against_spoofing(procs, rundir, world, old, new):
     node = FilterNode(procs, rundir, world)
     procs.build = old.build
@@ -263,7 +268,22 @@ def test_record_of_version_4(procs, rundir, world, old, new):
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
 
 
-@from_release("0.5.0")
+@from_release("0.6.0")
+def test_record_of_version_5(procs, rundir, world, old, new):
+    node = LanNode(procs, rundir, world)
+    procs.build = old.build
+    node.start_networks(NETWORK | {"addressSpace": "lab"})
+    with Use(node, "lan-0", None) as use:
+        records = without_origins(node.records())
+        assert [record["version"] for record in records.values()] == [5]
+        for release in new, old:
+            update(node, release)
+            use.attach()
+            assert without_origins(node.records()) == records
+            assert reaches(use.pod, ROUTER[0])
+
+
+@of_release("0.5.0")
 def test_pod_that_lacks_its_gateway_gets_it(procs, rundir, world, old, new):
     """Release 0.5.0 gives none to the pod of a StatefulSet, or to one with two addresses."""
     node = LanNode(procs, rundir, world)
@@ -296,7 +316,7 @@ def test_pod_that_lacks_its_gateway_gets_it(procs, rundir, world, old, new):
         assert len(node.rows()) == len(uses)
 
 
-@from_release("0.5.0")
+@of_release("0.5.0")
 @pytest.mark.parametrize("by_source", [False, True], ids=["plain", "sourceRouting"])
 def test_preferred_halves_become_a_default_route(procs, rundir, world, old, new, by_source):
     node = LanNode(procs, rundir, world)
