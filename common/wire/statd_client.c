@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/wire/statd_client.h"
 
-#include <signal.h>
 #include <unistd.h>
 
 #include "common/base/daemon.h"
@@ -118,6 +117,8 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 	c->state = STATD_KNOWN;
 	if (c->role->is_front) /* first, because on_hello() may tell the next state */
 		show_told(c);
+	else
+		c->serves_plan = ((const struct manager_hello_result *)result)->plans.v;
 	r = c->role->on_hello(c, result, &own);
 	if (r < 0) {
 		statd_client_failed(c, "cannot serve", &own);
@@ -125,10 +126,8 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 	}
 	if (r == 0)
 		statd_client_succeeded(c);
-	if (!c->role->is_front) {
-		c->serves_plan = ((const struct manager_hello_result *)result)->plans.v;
+	if (!c->role->is_front)
 		return;
-	}
 	if (settings->ready.v)
 		become_ready(c);
 }
@@ -169,9 +168,9 @@ static void on_close(void *ctx, struct rpc_conn *conn UNUSED, const char *reason
 {
 	struct statd_client *c = ctx;
 
-	if (c->serves_plan)
-		(void)raise(SIGTERM);
-	else if (c->state >= STATD_KNOWN)
+	if (c->serves_plan) /* it has changed nothing that it would have to undo */
+		_exit(EXIT_SUCCESS);
+	if (c->state >= STATD_KNOWN)
 		LOG(WARN, FIELDS(F("err", reason)), "lost statd; reconnecting");
 	if (c->state == STATD_READY)
 		c->lost_ms = now_ms();

@@ -10,6 +10,7 @@
 #include "statd/tables/inventory.h"
 
 #define START_MS 30000
+#define END_MS   2000
 
 /* Where netclaim's pods have the node's /proc/sys/net. A container's own is read-only. */
 #define SYSCTLS_OF_POD "/host/proc/sys/net"
@@ -78,6 +79,7 @@ static void serve_hello(void *ctx, struct rpc_call *call, const void *request, i
 			"netclaim's daemons have the version %.20s, and statctl has " NETCLAIM_VERSION
 			": install them together",
 			hello->version);
+		p->has_other_release = true;
 		rpc_reply_err(call, &p->failure);
 		return;
 	}
@@ -217,12 +219,9 @@ static int spawn_all(struct planners *p, const char *directory, struct err *err)
 	return p->n > 0 ? spawn_planner(p, NULL, directory, err) : 0;
 }
 
-static void on_start_deadline(uv_timer_t *timer)
+static void wake_loop(uv_timer_t *timer)
 {
-	struct planners *p = timer->data;
-
-	(void)err_set(&p->failure, ERR_DEADLINE,
-		"the device managers have not reported within %d s", START_MS / 1000);
+	uv_stop(timer->loop);
 }
 
 static void free_timer(uv_handle_t *timer)
@@ -230,17 +229,43 @@ static void free_timer(uv_handle_t *timer)
 	free(timer);
 }
 
-static int wait_for_planners(struct planners *p, struct err *err)
+/* Runs the loop until is_done() is true for each daemon. Returns false if that takes too long. */
+static bool wait_for_each(
+	struct planners *p, bool (*is_done)(const struct planner *), uint64_t limit_ms)
 {
 	uv_timer_t *deadline = xcalloc(1, sizeof(*deadline));
+	bool all_are_done = true;
 
 	(void)uv_timer_init(p->loop, deadline);
-	deadline->data = p;
-	(void)uv_timer_start(deadline, on_start_deadline, START_MS, 0);
-	ARRAY_FOR_EACH (const struct planner, each, p->v, p->n)
-		while (!each->is_ready && p->failure.kind == ERR_NONE)
+	uv_update_time(p->loop);
+	(void)uv_timer_start(deadline, wake_loop, limit_ms, 0);
+	ARRAY_FOR_EACH (const struct planner, each, p->v, p->n) {
+		while (!is_done(each) && uv_is_active((uv_handle_t *)deadline))
 			(void)uv_run(p->loop, UV_RUN_ONCE);
+		all_are_done &= is_done(each);
+	}
 	uv_close((uv_handle_t *)deadline, free_timer);
+	return all_are_done;
+}
+
+/* Also after a failure each daemon must get the answer to its hello, because only then does it end with its connection. */
+static bool has_started(const struct planner *each)
+{
+	return each->is_ready || !each->runs || each->all->has_other_release ||
+	       (each->conn && each->all->failure.kind != ERR_NONE);
+}
+
+static bool has_ended(const struct planner *each)
+{
+	return !each->runs;
+}
+
+static int start_and_wait(struct planners *p, const char *directory, struct err *err)
+{
+	(void)spawn_all(p, directory, &p->failure);
+	if (!wait_for_each(p, has_started, START_MS) && p->failure.kind == ERR_NONE)
+		(void)err_set(&p->failure, ERR_DEADLINE,
+			"the device managers have not reported within %d s", START_MS / 1000);
 	*err = p->failure;
 	return p->failure.kind == ERR_NONE ? 0 : -1;
 }
@@ -259,7 +284,7 @@ int planners_start(struct planners *p, struct err *err)
 	fd = rpc_bind(path, (gid_t)-1, err);
 	if (fd >= 0 && rpc_admit(fd, err) == 0) {
 		p->server = rpc_server_new(p->loop, &fd, &planner_socket, p);
-		rc = spawn_all(p, directory, err) < 0 ? -1 : wait_for_planners(p, err);
+		rc = start_and_wait(p, directory, err);
 	}
 	close_fd(&fd);
 	(void)unlink(path);
@@ -270,15 +295,17 @@ int planners_start(struct planners *p, struct err *err)
 	return rc;
 }
 
+/* The daemons end when their connections close. A signal is only the last resort: the AppArmor profile of some container
+ * runtimes lets a process of `kubectl exec` send none. */
 void planners_stop(struct planners *p)
 {
-	ARRAY_FOR_EACH (struct planner, each, p->v, p->n)
-		if (each->runs)
-			(void)uv_process_kill(&each->process, SIGKILL);
 	rpc_server_free(take_ptr(p->server));
+	(void)wait_for_each(p, has_ended, END_MS);
 	ARRAY_FOR_EACH (struct planner, each, p->v, p->n) {
-		while (each->runs)
-			(void)uv_run(p->loop, UV_RUN_ONCE);
+		if (each->runs) {
+			(void)uv_process_kill(&each->process, SIGKILL);
+			uv_close((uv_handle_t *)&each->process, NULL);
+		}
 		rec_fini(&rec_device_list, &each->report);
 	}
 	(void)uv_run(p->loop, UV_RUN_NOWAIT); /* the handles are members of *p */

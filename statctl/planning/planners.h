@@ -30,6 +30,7 @@ struct planners {
 	/* private */
 	struct rpc_server *server;
 	struct err failure;
+	bool has_other_release; /* a daemon was refused because of its version */
 };
 
 /* Starts those that the configuration's networks need, and waits for their devices. The first four members of *p must be
