@@ -243,8 +243,14 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 	struct leasing l = {.is_in_place = attach_mode(a) != ATTACH_ENTER};
 	const int rc = attach(ctx, d, a, ends, &l, ret, err);
 
-	if (rc >= 0)
-		ret->note = join_notes(steering_note(d, l.adapter.name), err);
+	if (rc >= 0) {
+		const char *of_steering = steering_note(d, l.adapter.name);
+
+		ret->note = join_notes(of_steering, err);
+		/* The queue is reserved without a lease, which this claim allows. */
+		ret->is_note_harmless.v = ret->is_note_harmless.set =
+			rc == 2 && !of_steering && !zero_copy_is_wanted(ctx, d, &l.adapter);
+	}
 	nl_fini(&l.pod);
 	link_info_fini(&l.adapter);
 	link_info_fini(&l.interface);

@@ -2293,7 +2293,9 @@ _conditions_
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the
 	parameters), _LogicalPool_ and _ConsumedCapacity_: what is needed to restore and
-	free the device, also after a boot. At most 10 KiB.
+	free the device, also after a boot. _Problems_ lists the kinds of the problems that the message of a
+	true condition _Ready_ describes, such as _udp-answers_; a receive queue without a lease has none, unless
+	it is meant for zero-copy receive. At most 10 KiB.
 
 _networkData_
 	_interfaceName_, _hardwareAddress_ and _ips_ of the interface in the pod, without

@@ -302,6 +302,7 @@ FIELDS_OF(alloc_row_fields){
 	REC_SUB(struct alloc_row, probe, "Probe", REC_OPTIONAL, struct address_probe, &rec_address_probe,
 		"what its attach must still ask other hosts"),
 	REC_BOOL(struct alloc_row, lacks_host_route, "LacksHostRoute", REC_OPTIONAL, "Note says why the node has no route to its link"),
+	REC_BOOL(struct alloc_row, is_note_harmless, "NoteIsHarmless", REC_OPTIONAL, "Note names nothing that the claim requires"),
 	REC_INT(struct alloc_row, carrier_ms, "CarrierSince", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when its carrier last returned, in milliseconds since 1970"),
 	REC_INT(struct alloc_row, recovered_ms, "RecoveredSince", REC_OPTIONAL, 0, MAX_ANY_INT,

@@ -293,6 +293,7 @@ struct alloc_row {
 	struct rec_bool
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
 	struct rec_bool lacks_host_route; /* note says why the node has no route to its link */
+	struct rec_bool is_note_harmless; /* as in struct device_attach_result */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;

@@ -224,7 +224,9 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 		struct device_probe_result, &rec_device_probe_result,
 		"the answer to the request's probe"),
 	REC_BOOL(struct device_attach_result, lacks_host_route, "lacksHostRoute", REC_OPTIONAL,
-		"the note says why the node has no route to the link"));
+		"the note says why the node has no route to the link"),
+	REC_BOOL(struct device_attach_result, is_note_harmless, "noteIsHarmless", REC_OPTIONAL,
+		"the note names nothing that the claim requires"));
 
 RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 	"an RDMA device and its interface",

@@ -166,6 +166,7 @@ struct device_attach_result {
 	char *note; /* what the pod's user should know; NULL: nothing */
 	struct rec_bool
 		lacks_host_route; /* the note says why the node has no route to the link */
+	struct rec_bool is_note_harmless; /* the note names nothing that the claim requires */
 	/* of the interface as it is now; unset: unknown */
 	char *mac;
 	struct strlist addresses; /* "10.0.0.2/24" */

@@ -309,6 +309,20 @@ static json_t *network_data(const struct alloc_row *row, const char *if_name)
 	return json_pack("{ss ss* so*}", "interfaceName", if_name, "hardwareAddress", row->mac, "ips", ips);
 }
 
+/* Adds the kinds of the problems that the message of the condition Ready describes. The rest of data is needed to free the
+ * device, so the list is left out if both do not fit. */
+static void add_problem_kinds(json_t *data, const struct alloc_row *row)
+{
+	json_t *kinds = json_array();
+
+	for (enum problem_kind kind = PROBLEM_IMPAIRED; kind <= PROBLEM_INCOMPLETE; kind++)
+		if (problem_find(row, kind) && !(kind == PROBLEM_INCOMPLETE && row->is_note_harmless.v))
+			(void)json_array_append_new(kinds, json_string(problem_names[kind]));
+	(void)json_object_set_new(data, "Problems", kinds);
+	if (json_dumpb(data, NULL, 0, JSON_COMPACT) > CLAIM_DATA_MAX)
+		(void)json_object_del(data, "Problems");
+}
+
 /* shown: the row that has its interface. */
 static int add_entry(const struct alloc_row *row, const struct alloc_row *shown, const struct alloc_row *working_member,
 	const char *driver_name, int64_t now, json_t *list, struct err *err)
@@ -324,6 +338,7 @@ static int add_entry(const struct alloc_row *row, const struct alloc_row *shown,
 
 	if (claim_data_encode(row, &d.data, err) < 0)
 		return -1;
+	add_problem_kinds(d.data, row);
 	d.conditions = conditions_of(row, if_name != NULL, working_member, now);
 	if (if_name)
 		d.network_data = network_data(shown, if_name);

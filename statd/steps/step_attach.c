@@ -82,11 +82,14 @@ static bool take_device(struct alloc_row *row, const struct device_attach_result
 {
 	const bool is_other =
 		r->device && !packed_equal(row->prepared_device, r->device->state);
-	const bool has_news =
-		(r->device || r->note) && problem_set(row, PROBLEM_INCOMPLETE, r->note);
+	bool has_news = false;
 
-	if (r->device || r->note)
+	if (r->device || r->note) {
+		has_news = problem_set(row, PROBLEM_INCOMPLETE, r->note) ||
+			   row->is_note_harmless.v != r->is_note_harmless.v;
 		row->lacks_host_route = r->lacks_host_route;
+		row->is_note_harmless = r->is_note_harmless;
+	}
 	if (is_other)
 		row_outdate_files(row);
 	if (r->device)
