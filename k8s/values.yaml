@@ -25,7 +25,7 @@ nodeConfig: {}
 image:
   # The name of the image, with its registry and without a tag.
   repository: localhost/netclaim
-  # The tag of the image. If it is empty, the tag is the version of the chart.
+  # The tag of the image. If it is empty, the tag is the version of the chart, without a suffix that begins with "+".
   tag: ""
   # When the kubelet pulls the image: `Always`, `IfNotPresent` or `Never`.
   pullPolicy: IfNotPresent

@@ -6,7 +6,7 @@
 # deploy.sh --build ARCH FILE [OPTION of helm upgrade]...
 #	builds an image for each architecture of the cluster's nodes, and writes the names of those that it has built into FILE.
 #	If it can build none of them, it writes ARCH into FILE.
-# deploy.sh --check REGISTRY
+# deploy.sh --check REGISTRY [OPTION of helm upgrade]...
 #	reports what is missing for that, before minutes are spent on the build
 set -euo pipefail
 
@@ -17,12 +17,27 @@ fail() {
 	exit 1
 }
 
+# check_cluster [OPTION of helm upgrade]... A dry run of the chart without its templates reaches the same cluster as the installation
+# will. Other errors are ignored, because an option may need the templates.
+check_cluster() {
+	local chart errors
+	chart=$(mktemp -d)
+	cp "$top/k8s/Chart.yaml" "$chart"
+	errors=$(helm upgrade --install netclaim-check "$chart" "$@" --dry-run=server 2>&1 >/dev/null) || true
+	rm -r "$chart"
+	case $errors in
+	*'cluster unreachable'*) fail "Helm cannot reach the cluster. Set KUBECONFIG, on k3s to /etc/rancher/k3s/k3s.yaml. Helm reports: $errors" ;;
+	*'requires kubeVersion'*) fail "the cluster's Kubernetes is too old. Helm reports: $errors" ;;
+	esac
+}
+
 if [ "$1" = --check ]; then
 	[[ $2 =~ ^[][[:alnum:].:-]+(/[a-z0-9._-]+)*/?$ ]] ||
 		fail "name a registry that the nodes can read, without a scheme: make deploy REGISTRY=registry.example.com/team"
 	[[ ${RESET_VALUES:-0} = [01] ]] || fail "RESET_VALUES is 0 or 1, not '$RESET_VALUES'"
 	command -v helm >/dev/null || fail "helm is not in PATH; version 3.14 or later is needed"
 	[ -z "${VALUES:-}" ] || helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" >/dev/null || fail "see $VALUES"
+	check_cluster "${@:3}"
 	exit
 fi
 

@@ -25,7 +25,7 @@ GIVEN_ARCHS := $(or $(ARCHS),$(if $(filter command line,$(origin ARCH)),$(ARCH))
 DEPLOYED_ARCHS = $(or $(GIVEN_ARCHS),$$(cat $(O)/node-architectures))
 
 deploy:
-	@scripts/deploy.sh --check '$(REGISTRY)'
+	@scripts/deploy.sh --check '$(REGISTRY)' --namespace $(NAMESPACE) $(HELM_ARGS)
 	scripts/packages.sh deploy
 ifeq ($(GIVEN_ARCHS),)
 	+$(MAKE) --no-print-directory -j$(JOBS) $(O)/statctl

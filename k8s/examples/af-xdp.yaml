@@ -7,7 +7,8 @@
 #   kubectl logs -f af-xdp-receiver
 #   echo hello | nc -u POD-ADDRESS 9000     # on another node
 #
-# Both pods mount a directory of the node, so the namespace must allow privileged pods.
+# Both pods mount a directory of the node, so the namespace must allow the
+# Pod Security Standard "privileged".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

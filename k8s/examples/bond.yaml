@@ -2,6 +2,7 @@
 # Gives a pod the bond net1, which consists of two VFs of different NICs. See docs/bonds.md.
 # The pod's traffic continues if either port fails. The configuration is in the long form.
 # Replace worker-7 with your node, ens1f0 and ens2f0 with your PFs, and the subnet with yours.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

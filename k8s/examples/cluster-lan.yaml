@@ -84,18 +84,26 @@ spec:
       resourceClaims:
         - name: link
           resourceClaimTemplateName: cluster-lan
+      securityContext: # for the Pod Security Standard "restricted"
+        runAsNonRoot: true
+        runAsUser: 65534
+        runAsGroup: 65534
+        seccompProfile:
+          type: RuntimeDefault
+        sysctls:
+          - name: net.ipv4.ping_group_range # lets this group use ping
+            value: 65534 65534
       containers:
         - name: wait
-          image: busybox
+          image: alpine # its ping needs no capability, unlike that of busybox
           command:
             - sleep
             - "3600"
           securityContext:
+            allowPrivilegeEscalation: false
             capabilities:
               drop:
                 - ALL
-              add:
-                - NET_RAW # for ping
           resources:
             claims:
               - name: link

@@ -4,6 +4,7 @@
 # The VFs are named rail1 to rail8. netclaim's operator divides each range among the nodes.
 # Put in the names of your NICs, your subnets, and the DeviceClass of your GPUs.
 # Give the nodes the label example.com/rails=8.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:

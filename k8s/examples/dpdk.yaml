@@ -3,6 +3,7 @@
 # Replace worker-4 with your node, and ens2f0 with the interface of the PF.
 # The command "kubectl logs with-vfio" shows the device files, the PCI address and the limit for
 # locked memory that a DPDK application gets.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

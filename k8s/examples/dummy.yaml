@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Gives a pod a dummy interface named net1, which carries no packets. The node offers two.
 # Replace worker-1 with your node. Dummy interfaces can be configured only in the long form.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

@@ -2,6 +2,7 @@
 # Prepares a VF for one virtual machine of KubeVirt. See docs/dpdk.md.
 # Replace worker-5 with your node, and ens2f0 with the interface of the PF.
 # The command "kubectl logs like-a-launcher" shows the files that KubeVirt's launcher pod gets.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

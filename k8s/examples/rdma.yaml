@@ -2,6 +2,7 @@
 # Gives a pod a VF and the VF's RDMA device. See docs/rdma.md.
 # Replace worker-6 with your node, ens2f0 with the interface of the PF, and the subnet with yours.
 # The command "kubectl logs with-rdma" shows the pod's device files and its GID index.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

@@ -4,6 +4,7 @@
 # NIC must be up and have at least four active queues.
 # The cluster needs the feature gate DRAConsumableCapacity, which is on by default from Kubernetes
 # 1.36 on. Receive queues can be configured only in the long form.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

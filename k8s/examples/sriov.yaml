@@ -2,6 +2,7 @@
 # Gives a pod an SR-IOV VF in VLAN 42, under the name data0. The node offers eight VFs.
 # Replace worker-2 with your node, and ens2f0 with the interface of the PF.
 # The command "kubectl logs with-vf" shows the pod's interface.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverNodeConfig
 metadata:

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Pods for the networks of values.yaml. Each replica gets all GPUs of one node, and for each GPU a nearby VF with its RDMA device.
 # Put in the DeviceClass of your GPUs.
+# The namespace must allow the Pod Security Standard "baseline".
 apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
 metadata:

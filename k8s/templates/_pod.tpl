@@ -44,9 +44,11 @@
 {{- /*
 The patches of an admission policy that add the driver to a pod's required NRI plugins. A runtime whose default validator is
 on then creates none of the pod's containers while nrihookd is away. A list that the pod has in YAML's block style stays as it is.
+NRI prefers the keys that end in /pod or /container.NAME, so the driver is added to those too.
 */}}
 {{- define "netclaim.requirePlugin" -}}
 {{- $key := "required-plugins.noderesource.dev" -}}
-[string(object.metadata.?annotations[?"{{ $key }}"].orValue("[]")).trim()].filter(text, text.startsWith("[") && !text.contains("{{ . }}")).map(text,
-  JSONPatch{op: "add", path: "/metadata/annotations/{{ $key }}", value: '["{{ . }}"' + (text.matches(r"^\[\s*\]") ? "" : ", ") + text.substring(1)})
+(["{{ $key }}"] + object.metadata.?annotations.orValue({}).filter(key, key.startsWith("{{ $key }}/")).map(key, string(key))).map(key,
+  {"key": key, "text": string(object.metadata.?annotations[?key].orValue("[]")).trim()}).filter(old, old.text.startsWith("[") && !old.text.contains("{{ . }}")).map(old,
+  JSONPatch{op: "add", path: "/metadata/annotations/" + jsonpatch.escapeKey(old.key), value: '["{{ . }}"' + (old.text.matches(r"^\[\s*\]") ? "" : ", ") + old.text.substring(1)})
 {{- end }}

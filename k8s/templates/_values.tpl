@@ -97,3 +97,8 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 {{- $address }}
 {{- end }}
+
+{{- /* The default tag of the image. Flux appends "+" and a digest or a commit to the chart's version, and a tag cannot have a "+". */}}
+{{- define "netclaim.version" -}}
+{{- .Chart.Version | splitList "+" | first }}
+{{- end }}

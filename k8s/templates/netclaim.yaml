@@ -50,7 +50,7 @@ metadata:
 {{- end }}
 {{- range $name := list "rbac" "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "operator/multus-pods" "" (not (empty $needs.multusPods))) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
-{{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default $.Chart.Version) }}
+{{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default (include "netclaim.version" $)) }}
 {{- $text = $text | replace "kube-system" $namespace | replace "networkdriver.cilium.io" $.Values.driverName }}
 ---
 {{- if has $name (list "operator/operator" "names/names" "network-status/network-status") }}
@@ -77,6 +77,6 @@ metadata:
 {{- else if ne $name "daemonset" }}
 {{ $text }}
 {{- else }}
-{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $values "version" $.Chart.Version "more" (list (ternary $cni "" $needs.cni) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $needs.dhcp) | compact)) }}
+{{ include "netclaim.daemonset" (dict "text" (replace "/var/lib/kubelet" $.Values.kubeletDir $text) "values" $values "version" (include "netclaim.version" $) "more" (list (ternary $cni "" $needs.cni) (ternary ($.Files.Get "ipam-dhcp.yaml") "" $needs.dhcp) | compact)) }}
 {{- end }}
 {{- end }}

@@ -42,7 +42,7 @@ spec:
               app.kubernetes.io/name: netclaim
   containers:
     - name: statctl
-      image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.Version) | quote }}
+      image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default (include "netclaim.version" .)) | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       command:
         - operatord

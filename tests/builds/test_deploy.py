@@ -115,3 +115,15 @@ def test_deploy(helm, cluster, registry, tmp_path):
 def test_registry_is_checked_first(name):
     done = make_deploy(f"REGISTRY={name}")
     assert done.returncode != 0 and "name a registry" in done.stderr and done.stdout == ""
+
+
+@each_helm
+def test_cluster_is_checked_before_the_build(helm, tmp_path):
+    (tmp_path / "helm").symlink_to(helm_path(helm))
+    done = make_deploy(
+        "REGISTRY=127.0.0.1:1",
+        f"HELM_ARGS=--kube-apiserver=https://127.0.0.1:{controlplane.free_port()}",
+        PATH=f"{tmp_path}:{os.environ['PATH']}",
+        KUBECONFIG=os.devnull,
+    )
+    assert done.returncode != 0 and "cannot reach the cluster" in done.stderr and done.stdout == ""

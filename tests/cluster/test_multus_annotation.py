@@ -166,6 +166,9 @@ def test_other_required_plugins_stay(pods):
     ]:
         pod = pods.admit("lan", dry=True, annotations={REQUIRED: own})
         assert pod["metadata"]["annotations"][REQUIRED] == wanted
+        preferred = dict.fromkeys((f"{REQUIRED}/pod", f"{REQUIRED}/container.main"), own)
+        found = pods.admit("lan", dry=True, annotations=preferred)["metadata"]["annotations"]
+        assert [found[key] for key in (*preferred, REQUIRED)] == [wanted, wanted, PLUGINS]
 
 
 def test_default_network_can_be_refused(pods):

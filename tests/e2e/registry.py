@@ -17,6 +17,7 @@ import tarfile
 import threading
 
 BUSYBOX = pathlib.Path("/bin/busybox")
+PING = pathlib.Path("/bin/ping")
 START = b"""#!/bin/sh
 trap 'exit 0' TERM INT # the first process of a namespace gets only the signals that it handles
 while :; do sleep 3600 & wait $!; done
@@ -41,7 +42,7 @@ def busybox_layer(files):
         add("bin/busybox", BUSYBOX.read_bytes())
         add("bin/start", START)
         for name in subprocess.run([BUSYBOX, "--list"], check=True, capture_output=True, text=True).stdout.split():
-            if name != "busybox":
+            if name != "busybox" and f"bin/{name}" not in files:
                 add(f"bin/{name}", type=tarfile.SYMTYPE, linkname="busybox")
         for name, path in files.items():
             add(name, path.read_bytes())
@@ -64,6 +65,12 @@ def busybox(files=None, settings=None):
     return add("manifest.v1+json", json.dumps(manifest).encode())["digest"], blobs
 
 
+def like_alpine():
+    """Alpine's busybox can ping without NET_RAW, through an ICMP socket. Debian's cannot, so this image has the ping of iputils."""
+    libraries = re.findall(r"/\S+", subprocess.run(["ldd", PING], check=True, capture_output=True, text=True).stdout)
+    return busybox({"bin/ping": PING} | {path[1:]: pathlib.Path(path) for path in libraries})
+
+
 def layout(directory):
     """The same, of an OCI image layout."""
     [manifest] = json.loads((directory / "index.json").read_text())["manifests"]
@@ -79,6 +86,8 @@ class Registry(http.server.ThreadingHTTPServer):
         self.blobs.update(blobs)
         self.tags = {}
         self.images = {}  # by name, in place of busybox
+        self.images["alpine"], blobs = like_alpine()
+        self.blobs.update(blobs)
         self.address_family = socket.AF_INET6 if ":" in address[0] else socket.AF_INET
         super().__init__(address, Handler)
         threading.Thread(target=self.serve_forever, daemon=True).start()
