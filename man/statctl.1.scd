@@ -389,16 +389,19 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	that operator as a problem.
 
 	The command exits with 4 if daemons are not ready, a rollout has stopped, the API server hides
-	fields of a configuration, or no node offers a network.
+	fields of a configuration, or none of the nodes that a network selects offers it.
 	Daemons whose pod was created or deleted in the last minute, as in an update, do not change
-	the exit status. Neither does a pod's own problem. A part that you have no permission to list is
+	the exit status. Neither does a pod's own problem. A part whose objects cannot be listed is
 	_not checked_. *kubectl netclaim status* begins with this summary.
+
+	The pods with a problem are those whose result in *kubectl netclaim pods -A -o json* is _bad_.
+	With more than 100 ResourceSlices, the summary does not read their devices, and so explains less.
 
 *report*
 	Writes a tar archive for a bug report to standard output. On a host it has statd's status,
 	pools, devices, allocations and recent errors. *kubectl netclaim report* [_FILE_] collects
 	the state and the logs from up to ten nodes, adds netclaim's objects, claims and Events, and
-	writes _netclaim-report.tar.gz_.
+	writes _FILE_, by default _netclaim-report.tar.gz_. It replaces only an earlier report.
 
 	The archive has names, labels and addresses. It has no Secrets, no tokens and no
 	specifications of your pods. The settings of IPAM plugins, the parameters of other drivers and
@@ -659,16 +662,37 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *diagnose* and *explain* find a pod's node themselves. *check* and *convert* read files on your own
 machine, of up to 1 MiB each.
 
+Any tenant can copy netclaim's names and labels. So the plugin runs commands, takes images and deletes
+objects only in netclaim's namespace, apart from the pods and claims that it has created itself. It takes the
+first of these:
+
+. The option *--netclaim-namespace*, or the variable *NETCLAIM_NAMESPACE*.
+. The namespace of the account in the ClusterRoleBinding _netclaim_.
+. If you may not list ClusterRoleBindings: _kube-system_ if it has a pod of netclaim, or else the
+  namespace whose pods of netclaim mount the node's _/run/netclaim_. With several such namespaces,
+  the plugin stops and asks for the option.
+. _kube-system_.
+
+A command gives up on a node that has not answered for two minutes, unless you have asked it to wait or
+to watch. *plan*, *test*, *summary* and *report* give up after five minutes without progress. These four,
+*check* and *convert* run in statd's container. They end with an error at 96 MiB of memory, so that
+the kernel does not end statd.
+
 *kubectl netclaim pods* needs permission to list pods and ResourceClaims. It also reads Events,
-Nodes, ResourceSlices and DeviceClasses, to show more details. It reports two pods that have the
+Nodes, ResourceSlices and DeviceClasses, and says so if it cannot. It reports two pods that have the
 same MAC address in one network and VLAN, except in an ipvlan network. It compares them across
 namespaces only if you may list the ResourceClaims of all namespaces. If you have changed the
-chart's value _driverName_, add *--driver*.
+chart's value _driverName_, add *--driver*. With *-o json*, each row has a _result_: _good_, _bad_,
+_in-progress_ in the first minute of a start or an end without a failure, or _not-checked_ for a pod
+that Multus serves.
 
 *kubectl netclaim uninstall* removes netclaim from the cluster, and can be repeated after an
 interruption. It runs *helm uninstall* if Helm has installed the DaemonSet. It then deletes the objects that have
-netclaim's labels _app.kubernetes.io/name_, and the Leases, EndpointSlices and ResourceSlices of the
-daemons. Without *--force*, it refuses while a pod has a device or a node offers receive queues.
+netclaim's labels _app.kubernetes.io/name_ and are in netclaim's namespace or in none, the operator's two
+Roles in _default_, and the Leases, EndpointSlices and ResourceSlices of the
+daemons. If you have run *helm uninstall* yourself, the ClusterRoleBinding is gone: name a namespace
+other than _kube-system_ with *--netclaim-namespace*.
+Without *--force*, it refuses while a pod has a device or a node offers receive queues.
 *--crds* also deletes the CRDs, and is refused if the cluster runs Cilium. With an option of kubectl such as
 *--context*, it asks you to run Helm yourself.
 

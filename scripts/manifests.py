@@ -5,6 +5,7 @@
 The custom resource definitions join "statctl schema config" with crds.yaml. Of parameters.yaml only
 the lists of names are replaced, from "statctl schema", and of values.schema.json only networks,
 nodeConfig and the descriptions. Fields are sorted, so the order of a table's rows changes no file.
+It also joins the sources of the kubectl plugin.
 """
 
 import json
@@ -19,6 +20,7 @@ from typing import Any
 import yaml  # type: ignore
 
 import chart_schema
+import join_plugin
 
 Schema = dict[str, Any]
 
@@ -173,6 +175,7 @@ def main(statctl: str, directory: pathlib.Path) -> None:
     (directory / "parameters.yaml").write_text(text)
     text = chart_schema.updated((ROOT / "k8s/values.schema.json").read_text(), spec)
     (directory / "values.schema.json").write_text(text)
+    join_plugin.write(directory / "kubectl-netclaim")
 
 
 if __name__ == "__main__":

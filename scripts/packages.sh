@@ -24,12 +24,10 @@ vm=(busybox-static kmod xz-utils cpio)
 site=(mandoc python3-markdown scdoc)
 integration=(ccache "${test_libraries[@]}" jq strace mandoc python3-pytest python3-pytest-xdist python3-jsonschema curl python3-h2
 	nghttp2-server systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base
-	apparmor python3-markdown original-awk)
+	apparmor python3-markdown original-awk time)
 tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv)
 # what release 0.1.0 needs besides, which tests/compat builds
 tests+=(libsmartcols-dev)
-# the peak memory of a command in `make bench`
-tests+=(time)
 
 missing() {
 	local p

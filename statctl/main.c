@@ -8,6 +8,7 @@
 #include "common/base/util.h"
 #include "statctl/commands/commands.h"
 #include "statctl/commands/methods.h"
+#include "statctl/relay/own_limits.h"
 #include "statctl/relay/own_pods.h"
 #include "statd/config/config.h"
 
@@ -156,6 +157,8 @@ static int run(const struct command *command, const struct statctl_options *o, c
 	struct statctl s;
 	int status;
 
+	if (o->cluster || o->from_stdin)
+		own_limits_set();
 	statctl_init(&s, o->runtime_dir);
 	status = command->run(&s, &request, &err);
 	statctl_fini(&s);

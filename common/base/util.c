@@ -5,10 +5,16 @@
 #include <string.h>
 #include <time.h>
 
+const char *memory_limit_message;
+
 void out_of_memory(void)
 {
 	static const char text[] = "netclaim: out of memory\n";
 
+	if (memory_limit_message) {
+		(void)!write(STDERR_FILENO, memory_limit_message, strlen(memory_limit_message));
+		_exit(EXIT_FAILURE);
+	}
 	(void)!write(STDERR_FILENO, text, sizeof(text) - 1);
 	abort();
 }

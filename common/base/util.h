@@ -26,6 +26,8 @@
 /* Ends the process. Call it also when a library or a system call reports that memory ran
  * out. */
 void out_of_memory(void) __attribute__((noreturn, cold));
+/* A program with a memory limit of its own sets this message. out_of_memory() then prints it, and exits with 1 instead of aborting. */
+extern const char *memory_limit_message;
 void *xcalloc(size_t n, size_t size) __attribute__((malloc, returns_nonnull));
 void *xrealloc(void *p, size_t n, size_t size) __attribute__((returns_nonnull));
 /* Returns p, the result of a library's allocation, unless it is NULL. */

@@ -16,7 +16,7 @@ int run_summary(struct statctl *s UNUSED, const struct request *request, struct 
 		return RUN_USAGE;
 	}
 	relay_open();
-	summary = summary_make(request->driver);
+	summary = summary_make();
 	if (request->format == OUTPUT_TABLE)
 		summary_print(summary);
 	else

@@ -5,6 +5,7 @@
 #include "common/kube/objects/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "common/record/packed.h"
 #include "statctl/output/results.h"
 #include "statctl/planning/network_change.h"
 #include "statctl/planning/plan_report.h"
@@ -24,20 +25,35 @@ struct config_side {
 	const char *only_node; /* that of a NodeConfig, or NULL */
 };
 
+/* A Node in few bytes, because a large cluster has many. */
+struct kept_node {
+	struct packed *object; /* without its labels and conditions */
+	struct labels labels;
+	bool is_ready;
+};
+
 struct cluster_plan {
 	const struct planned_config *planned;
 	const json_t *values; /* NULL: the file is no values of the chart */
 	struct config_side before, after;
-	json_t *replaced; /* node -> the spec of a NodeConfig that the operator has not made, and would replace or delete */
+	json_t *replaced; /* node -> the JSON text of the spec of a NodeConfig that the operator has not made, and would replace or delete */
+	struct {
+		struct kept_node *v;
+		size_t n;
+	} nodes;
+	const char *only_node;
 	struct relay_list lists[N_LISTS];
+	json_t *cilium; /* its ConfigMap, or NULL */
 	json_t *report;
-	size_t n_done, n_nodes, n_answers;
+	size_t n_done, n_answers;
 	char *failure; /* of the first node that has not answered */
 };
 
 /* A node that is affected. */
 struct node_job {
-	const json_t *node;
+	const struct kept_node *kept;
+	json_t *node;
+	json_t *by_hand;        /* its spec in `replaced`, or NULL */
 	json_t *before, *after; /* network -> settings */
 	json_t *request;        /* for its agent */
 	struct own_pod pod;
@@ -48,16 +64,15 @@ struct node_job {
 /* Chooses the first entry of each name that selects the node, as the operator does. Adds their settings to `settings`, and
  * returns the node's spec, or NULL if the configuration is not for this node. */
 static json_t *spec_of_node(
-	const struct config_side *side, const json_t *node, json_t *settings)
+	const struct config_side *side, const struct node_job *job, json_t *settings)
 {
 	const json_t *entries = json_object_get(side->spec, "networks");
 	cleanup_free bool *is_chosen = xcalloc(json_array_size(entries) + 1, sizeof(bool));
-	struct labels labels;
-	bool is_selected;
+	const struct labels *labels = &job->kept->labels;
+	const bool is_selected =
+		side->spec && selector_matches(&side->selector, labels) &&
+		(!side->only_node || str_equal(side->only_node, job->pod.node));
 
-	labels_init(&labels, json_at(node, "metadata", "labels"));
-	is_selected = side->spec && selector_matches(&side->selector, &labels) &&
-		      (!side->only_node || str_equal(side->only_node, object_name(node)));
 	JSON_FOR_EACH_AT (i, entry, entries) {
 		struct selector selector;
 		struct err err;
@@ -65,37 +80,47 @@ static json_t *spec_of_node(
 		if (!is_selected || json_object_get(settings, text_at(entry, "name")) ||
 			network_selector_init(&selector, entry, &err) < 0)
 			continue;
-		is_chosen[i] = selector_matches(&selector, &labels);
+		is_chosen[i] = selector_matches(&selector, labels);
 		if (is_chosen[i])
 			(void)json_object_set_new(
 				settings, text_at(entry, "name"), settings_of_entry(entry));
 		selector_fini(&selector);
 	}
-	labels_fini(&labels);
 	return is_selected ? spec_with_networks(side->spec, is_chosen) : NULL;
 }
 
 static void job_fini(struct node_job *job)
 {
+	json_decref(job->node);
+	json_decref(job->by_hand);
 	json_decref(job->before);
 	json_decref(job->after);
 	json_decref(job->request);
 	own_pod_fini(&job->pod);
 }
 
-/* Returns false if neither configuration is for the node. */
-static bool job_init(const struct cluster_plan *p, const json_t *node, struct node_job *ret)
+/* Returns NULL if the node has no NodeConfig that was made by hand. The caller owns the result. */
+static json_t *open_replaced(const struct cluster_plan *p, const char *node)
 {
-	const struct config_side by_hand = {
-		.spec = json_object_get(p->replaced, object_name(node))};
+	return json_loads(text_at(p->replaced, node), JSON_ALLOW_NUL, NULL);
+}
+
+/* Returns false if neither configuration is for the node. */
+static bool job_init(
+	const struct cluster_plan *p, const struct kept_node *kept, struct node_job *ret)
+{
+	json_t *node = packed_open(kept->object), *spec = open_replaced(p, object_name(node));
+	const struct config_side by_hand = {.spec = spec};
 	json_auto_t *before = NULL, *after = NULL;
 
-	*ret = (struct node_job){.node = node,
+	*ret = (struct node_job){.kept = kept,
+		.node = node,
+		.by_hand = spec,
 		.before = json_object(),
 		.after = json_object(),
 		.pod.node = object_name(node)};
-	before = spec_of_node(by_hand.spec ? &by_hand : &p->before, node, ret->before);
-	after = spec_of_node(&p->after, node, ret->after);
+	before = spec_of_node(by_hand.spec ? &by_hand : &p->before, ret, ret->before);
+	after = spec_of_node(&p->after, ret, ret->after);
 	ret->request = json_pack("{s{ss ss s{ss} so}}", "plan", "apiVersion",
 		CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", object_name(node),
 		"spec", after ? json_incref(after) : json_object());
@@ -108,9 +133,9 @@ static bool job_init(const struct cluster_plan *p, const json_t *node, struct no
 /* --- asking the nodes --------------------------------------------------------------------- */
 
 /* Whether a pool of the node's hand-made NodeConfig is missing from the planned configuration. */
-static bool loses_pool(const struct cluster_plan *p, const char *node)
+static bool loses_pool(const struct cluster_plan *p, const struct node_job *job)
 {
-	JSON_FOR_EACH (pool, json_at(p->replaced, node, "pools"))
+	JSON_FOR_EACH (pool, json_object_get(job->by_hand, "pools"))
 		if (!json_find_by(json_object_get(p->after.spec, "pools"), "name",
 			    text_at(pool, "name")))
 			return true;
@@ -119,15 +144,14 @@ static bool loses_pool(const struct cluster_plan *p, const char *node)
 
 static void add_job(struct cluster_plan *p, const struct node_job *job)
 {
-	const json_t *cilium =
-		json_object_get(json_array_get(p->lists[LIST_CILIUM].items, 0), "data");
+	const json_t *cilium = json_object_get(p->cilium, "data");
 
 	p->n_answers += job->pod.answer != NULL;
 	if (job->pod.failure && !p->failure)
 		p->failure = xasprintf("on %s: %s", job->pod.node, job->pod.failure);
 	plan_report_add_node(p->report, &(struct planned_node){job->pod.node, job->before,
 						job->after, job->pod.answer, job->pod.failure});
-	if (loses_pool(p, job->pod.node))
+	if (loses_pool(p, job))
 		plan_report_add_requirement(p->report, RESULT_NOT_CHECKED,
 			"the operator would replace or delete a NodeConfig that was made by hand; copy the pools that you still need to the value nodeConfig",
 			job->pod.node);
@@ -142,7 +166,7 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 	size_t n_pods = 0;
 
 	ARRAY_FOR_EACH (struct node_job, job, jobs, n) {
-		if (!object_is_ready(job->node)) {
+		if (!job->kept->is_ready) {
 			job->pod.failure = xstrdup("the node is not Ready");
 			continue;
 		}
@@ -152,7 +176,7 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 	if (n_pods > 0) {
 		if (p->n_done > 0)
 			relay_progress("%zu of the cluster's %zu nodes are done", p->n_done,
-				p->n_nodes);
+				p->nodes.n);
 		relay_progress(
 			"planning on %zu node%s, with a pod on each", n_pods, plural(n_pods));
 		own_pods_start(pods, n_pods);
@@ -165,16 +189,17 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 	}
 }
 
-static void plan_nodes(struct cluster_plan *p, const char *only_node)
+static void plan_nodes(struct cluster_plan *p)
 {
 	struct node_job jobs[MAX_OWN_PODS];
 	size_t n = 0;
 
-	p->n_nodes = only_node ? 1 : json_array_size(p->lists[LIST_NODES].items);
-	JSON_FOR_EACH_AT (i, node, p->lists[LIST_NODES].items) {
-		if ((only_node && !str_equal(object_name(node), only_node)) ||
-			!job_init(p, node, &jobs[n]))
+	for (size_t i = 0; i < p->nodes.n; i++) {
+		const json_t *node;
+
+		if (!job_init(p, &p->nodes.v[i], &jobs[n]))
 			continue;
+		node = jobs[n].node;
 		if (!node_fits_image(node, p->values)) {
 			const json_t *info = json_at(node, "status", "nodeInfo");
 			cleanup_free char *reason = xasprintf(
@@ -237,20 +262,52 @@ static bool runs_operator(const json_t *values)
 
 static void note_if_replaced(void *replaced, const json_t *config)
 {
-	if (!is_written_by_operator(config))
-		(void)json_object_set_new(replaced, object_name(config),
-			json_deep_copy(json_object_get(config, "spec")));
+	cleanup_free char *spec = json_dumps(json_object_get(config, "spec"), JSON_COMPACT);
+
+	if (spec && !is_written_by_operator(config))
+		(void)json_object_set_new(replaced, object_name(config), json_string(spec));
 }
 
-/* The entries of all networks that the planned nodes have now. The caller owns the result. */
-static json_t *list_present_networks(const struct cluster_plan *p, const char *only_node)
+static void keep_node(void *ctx, const json_t *node)
+{
+	struct kept_node kept = {.is_ready = object_is_ready(node)};
+	struct cluster_plan *p = ctx;
+
+	if (p->only_node && !str_equal(object_name(node), p->only_node))
+		return;
+	kept.object = packed_take(json_pack("{s{ss} s{sO*}}", "metadata", "name",
+		object_name(node), "status", "nodeInfo", json_at(node, "status", "nodeInfo")));
+	labels_init(&kept.labels, json_at(node, "metadata", "labels"));
+	LIST_ADD(&p->nodes, kept);
+}
+
+/* Any tenant can create a ConfigMap with the name of Cilium's, so the one in kube-system is preferred. */
+static void keep_cilium_config(void *ctx, const json_t *map)
+{
+	struct cluster_plan *p = ctx;
+
+	if (p->cilium && !str_equal(text_at(json_object_get(map, "metadata"), "namespace"),
+				 "kube-system"))
+		return;
+	json_decref(p->cilium);
+	p->cilium = json_shared(map);
+}
+
+/* An entry of each network that the planned nodes have now. The caller owns the result. */
+static json_t *list_present_networks(const struct cluster_plan *p)
 {
 	json_t *all = json_array();
 
 	(void)json_array_extend(all, json_object_get(p->before.spec, "networks"));
-	JSON_FOR_EACH_MEMBER (node, spec, p->replaced)
-		if (!only_node || str_equal(node, only_node))
-			(void)json_array_extend(all, json_object_get(spec, "networks"));
+	JSON_FOR_EACH_MEMBER (node, text, p->replaced) {
+		json_auto_t *spec = !p->only_node || str_equal(node, p->only_node)
+					    ? open_replaced(p, node)
+					    : NULL;
+
+		JSON_FOR_EACH (entry, json_object_get(spec, "networks"))
+			if (!json_find_by(all, "name", text_at(entry, "name")))
+				(void)json_array_append_new(all, json_shared(entry));
+	}
 	return all;
 }
 
@@ -262,10 +319,11 @@ JSON_MASK(planned_node_mask, {"metadata", &planned_metadata_mask},
 	{"status", &planned_status_mask});
 JSON_MASK(planned_config_mask, {"metadata", &config_metadata_mask}, {"spec", NULL});
 JSON_MASK(cilium_data_mask, {"vlan-bpf-bypass", NULL});
-JSON_MASK(cilium_mask, {"data", &cilium_data_mask});
+JSON_MASK(cilium_metadata_mask, {"namespace", NULL});
+JSON_MASK(cilium_mask, {"metadata", &cilium_metadata_mask}, {"data", &cilium_data_mask});
 
 /* Before the installation the cluster lacks the CRDs. */
-static int read_cluster(struct cluster_plan *p, const char *only_node, struct err *err)
+static int read_cluster(struct cluster_plan *p, struct err *err)
 {
 	relay_read_lists(p->lists, N_LISTS);
 	for (int i = LIST_NODES; i <= LIST_NODE_CONFIG; i++)
@@ -273,8 +331,9 @@ static int read_cluster(struct cluster_plan *p, const char *only_node, struct er
 			*err = p->lists[i].err;
 			return -1;
 		}
-	if (only_node && !find_object(p->lists[LIST_NODES].items, only_node))
-		return err_set(err, ERR_NOT_FOUND, "the cluster has no node %.100s", only_node);
+	if (p->only_node && p->nodes.n == 0)
+		return err_set(
+			err, ERR_NOT_FOUND, "the cluster has no node %.100s", p->only_node);
 	return 0;
 }
 
@@ -299,10 +358,14 @@ json_t *cluster_plan_make(
 	struct cluster_plan p = {
 		.planned = planned,
 		.replaced = replaced,
+		.only_node = only_node,
 		.values = *text_at(planned->object, "kind") ? NULL : planned->object,
 		.lists =
 			{
-				[LIST_NODES] = {.path = nodes, .mask = &planned_node_mask},
+				[LIST_NODES] = {.path = nodes,
+					.mask = &planned_node_mask,
+					.each = keep_node,
+					.ctx = &p},
 				[LIST_CLUSTER_CONFIGS] =
 					{.path = is_of_one_node ? NULL : PATH_CLUSTER_CONFIGS,
 						.mask = &planned_config_mask},
@@ -311,7 +374,9 @@ json_t *cluster_plan_make(
 					.mask = &planned_config_mask},
 				[LIST_CILIUM] =
 					{.path = "/api/v1/configmaps?fieldSelector=metadata.name=cilium-config",
-						.mask = &cilium_mask},
+						.mask = &cilium_mask,
+						.each = keep_cilium_config,
+						.ctx = &p},
 			},
 	};
 	json_auto_t *version = NULL, *present = NULL;
@@ -323,18 +388,24 @@ json_t *cluster_plan_make(
 			.ctx = replaced};
 	relay_send("get /version");
 	version = relay_receive_json(NULL, err);
-	if (version && read_cluster(&p, only_node, err) == 0 &&
+	if (version && read_cluster(&p, err) == 0 &&
 		choose_sides(&p, is_of_one_node, err) == 0) {
-		present = list_present_networks(&p, only_node);
+		present = list_present_networks(&p);
 		p.report = plan_report_new(present, json_object_get(p.after.spec, "networks"));
 		require_of_server(p.report, version, p.values);
-		plan_nodes(&p, only_node);
+		plan_nodes(&p);
 	}
 	if (p.failure && p.n_answers == 0) {
 		(void)err_set(
 			err, ERR_UNAVAILABLE, "no node could make the plan; %s", p.failure);
 		json_decref(take_ptr(p.report));
 	}
+	LIST_FOR_EACH (struct kept_node, node, &p.nodes) {
+		free(node->object);
+		labels_fini(&node->labels);
+	}
+	free(p.nodes.v);
+	json_decref(p.cilium);
 	free(p.failure);
 	selector_fini(&p.before.selector);
 	selector_fini(&p.after.selector);

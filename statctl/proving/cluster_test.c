@@ -12,12 +12,12 @@
 #include "statctl/relay/relay.h"
 #include "statd/config/networks.h"
 
-enum { TEST_NODES, TEST_NODE_CONFIGS, TEST_CLUSTER_CONFIGS, N_TEST_LISTS };
+enum { TEST_NODES, TEST_CLUSTER_CONFIGS, TEST_NODE_CONFIGS, N_TEST_LISTS };
 
 struct cluster_test {
 	const struct test_choice *choice;
 	struct relay_list lists[N_TEST_LISTS];
-	json_t *nodes;    /* name -> Node, of those that are Ready */
+	json_t *nodes; /* name -> {"addresses", "rank"}, of those that are Ready; a sample has the lowest ranks */
 	json_t *networks; /* name -> {"sample": [node, ...], "lacking": groups of the nodes that do not offer it, "lost": groups of the nodes that offered it until the configuration changed} */
 	json_t *drivers;  /* node -> its driverName */
 	json_t *rows;
@@ -42,15 +42,49 @@ static json_t *entry_of(struct cluster_test *t, const char *network)
 	return json_object_get(t->networks, network);
 }
 
-static void offer_node(struct cluster_test *t, const json_t *config)
+static void note_ready_node(void *nodes, const json_t *node)
 {
+	if (object_is_ready(node))
+		(void)json_object_set_new(nodes, object_name(node),
+			json_pack("{sO*}", "addresses", json_at(node, "status", "addresses")));
+}
+
+/* The node that the user has named comes first. If a sample has room for all nodes, they keep their order. */
+static json_int_t choose_rank(const struct cluster_test *t, const char *node)
+{
+	if (str_equal(node, t->choice->node))
+		return -1;
+	return json_object_size(t->nodes) > t->choice->sample ? (json_int_t)(random_u64() >> 1)
+							      : 0;
+}
+
+static json_int_t rank_of_node(const struct cluster_test *t, const char *node)
+{
+	return json_integer_value(json_at(t->nodes, node, "rank"));
+}
+
+static void add_to_sample(const struct cluster_test *t, json_t *sample, const char *node)
+{
+	size_t place = 0;
+
+	JSON_FOR_EACH (other, sample)
+		place += rank_of_node(t, json_string_value(other)) <= rank_of_node(t, node);
+	(void)json_array_insert_new(sample, place, json_string(node));
+	(void)json_array_remove(sample, t->choice->sample);
+}
+
+static void offer_node(void *ctx, const json_t *config)
+{
+	struct cluster_test *t = ctx;
 	const json_t *offered =
 		find_condition(json_object_get(config, "status"), CONDITION_OFFERED);
 	const char *node = object_name(config),
 		   *driver = text_at(json_object_get(config, "spec"), "driverName");
 
-	if (!json_object_get(t->nodes, node))
+	if (!json_object_get(t->nodes, node) || has_unconfirmed_withdrawal(config))
 		return;
+	(void)json_object_set_new(
+		json_object_get(t->nodes, node), "rank", json_integer(choose_rank(t, node)));
 	(void)json_object_set_new(
 		t->drivers, node, json_string(*driver ? driver : CONFIG_DEFAULT_DRIVER));
 	JSON_FOR_EACH (network, json_object_get(offered, CONDITION_NETWORKS)) {
@@ -62,37 +96,9 @@ static void offer_node(struct cluster_test *t, const json_t *config)
 				json_object_get(entry,
 					*text_at(network, "offeredWith") ? "lost" : "lacking"),
 				text_at(network, "problem"), node);
-		else if (json_array_size(sample) < t->choice->sample)
-			(void)json_array_append_new(sample, json_string(node));
+		else
+			add_to_sample(t, sample, node);
 	}
-}
-
-static void choose_samples(struct cluster_test *t)
-{
-	const json_t *configs = t->lists[TEST_NODE_CONFIGS].items;
-	const size_t n = json_array_size(configs);
-	cleanup_free const json_t **order = xcalloc(n + 1, sizeof(*order));
-
-	JSON_FOR_EACH (node, t->lists[TEST_NODES].items)
-		if (object_is_ready(node))
-			(void)json_object_set_new(
-				t->nodes, object_name(node), json_shared(node));
-	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
-		JSON_FOR_EACH (
-			network, json_object_get(json_at(config, "spec", "spec"), "networks"))
-			(void)entry_of(t, text_at(network, "name"));
-	JSON_FOR_EACH_AT (i, config, configs) {
-		const size_t other =
-			n > t->choice->sample ? (size_t)(random_u64() % (i + 1)) : i;
-
-		order[i] = order[other];
-		order[other] = config;
-		if (str_equal(object_name(config), t->choice->node))
-			offer_node(t, config);
-	}
-	for (size_t i = 0; i < n; i++)
-		if (!str_equal(object_name(order[i]), t->choice->node))
-			offer_node(t, order[i]);
 }
 
 /* --- what is free ------------------------------------------------------------------------- */
@@ -178,7 +184,7 @@ static void add_trial(
 
 	trial_init(trial, node, pool, count_free_addresses(t, pool) - n_taken,
 		t->choice->namespace);
-	trial->node_addresses = json_at(json_object_get(t->nodes, node), "status", "addresses");
+	trial->node_addresses = json_at(t->nodes, node, "addresses");
 	trial->pod.class = xasprintf("%s.%s", network, text_at(t->drivers, node));
 	trial->is_unavailable =
 		json_is_string(of_node) || json_object_get(pool, "whyUnavailable");
@@ -335,30 +341,21 @@ JSON_MASK(tested_config_mask, {"metadata", &tested_metadata_mask}, {"spec", &tes
 	{"status", &tested_status_mask});
 JSON_MASK(tested_group_mask, {"spec", NULL}, {"status", &tested_status_mask});
 
-/* Keeps only the fields that offer_node() reads, because a large cluster has many NodeConfigs. */
-static void keep_node_config(void *ctx, const json_t *config)
-{
-	struct relay_list *list = ctx;
-
-	if (!has_unconfirmed_withdrawal(config))
-		(void)json_array_append_new(list->items,
-			json_pack("{s{ss} s{sO*} sO*}", "metadata", "name", object_name(config),
-				"spec", "driverName", json_at(config, "spec", "driverName"),
-				"status", json_object_get(config, "status")));
-}
-
+/* The NodeConfigs are read last, so that each can be judged as it arrives. */
 static int read_networks(struct cluster_test *t, struct err *err)
 {
-	t->lists[TEST_NODE_CONFIGS].each = keep_node_config;
-	t->lists[TEST_NODE_CONFIGS].ctx = &t->lists[TEST_NODE_CONFIGS];
-	relay_read_lists(t->lists, N_TEST_LISTS);
-	for (int i = TEST_NODES; i <= TEST_CLUSTER_CONFIGS; i++)
+	relay_read_lists(t->lists, TEST_NODE_CONFIGS);
+	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
+		JSON_FOR_EACH (
+			network, json_object_get(json_at(config, "spec", "spec"), "networks"))
+			(void)entry_of(t, text_at(network, "name"));
+	relay_read_lists(&t->lists[TEST_NODE_CONFIGS], 1);
+	for (int i = 0; i < N_TEST_LISTS; i++)
 		if (t->lists[i].err.kind != ERR_NONE &&
 			(i != TEST_CLUSTER_CONFIGS || t->lists[i].err.kind != ERR_NOT_FOUND)) {
 			*err = t->lists[i].err;
 			return -1;
 		}
-	choose_samples(t);
 	if (t->choice->node && !json_object_get(t->drivers, t->choice->node))
 		return err_set(err, ERR_NOT_FOUND,
 			"no node %.100s is Ready and has a configuration of netclaim",
@@ -373,9 +370,14 @@ json_t *cluster_test(const struct test_choice *choice, struct err *err)
 		.choice = choice,
 		.lists =
 			{
-				[TEST_NODES] = {.path = PATH_NODES, .mask = &tested_node_mask},
+				[TEST_NODES] = {.path = PATH_NODES,
+					.mask = &tested_node_mask,
+					.each = note_ready_node,
+					.ctx = nodes},
 				[TEST_NODE_CONFIGS] = {.path = PATH_NODE_CONFIGS,
-					.mask = &tested_config_mask},
+					.mask = &tested_config_mask,
+					.each = offer_node,
+					.ctx = &t},
 				[TEST_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
 					.mask = &tested_group_mask},
 			},

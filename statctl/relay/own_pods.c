@@ -18,7 +18,6 @@ JSON_MASK(pod_status_mask, {"phase", NULL}, {"message", NULL}, {"conditions", NU
 JSON_MASK(pod_mask, {"metadata", &pod_metadata_mask}, {"status", &pod_status_mask});
 JSON_MASK(pods_mask, {"items", &pod_mask});
 JSON_MASK(event_mask, {"involvedObject", NULL}, {"reason", NULL}, {"message", NULL});
-JSON_MASK(events_mask, {"items", &event_mask});
 
 static const json_t *find_own_pod(const json_t *pods, unsigned number)
 {
@@ -35,7 +34,7 @@ static const char *find_event(
 	const json_t *events, const json_t *pod, const char *const *reasons)
 {
 	for (; *reasons; reasons++)
-		JSON_FOR_EACH (event, json_object_get(events, "items"))
+		JSON_FOR_EACH (event, events)
 			if (str_equal(text_at(event, "reason"), *reasons) &&
 				str_equal(text_at(json_object_get(event, "involvedObject"),
 						  "name"),
@@ -98,11 +97,38 @@ static void wake_kubelet(struct own_pod *own, const json_t *pod, const json_t *e
 	(void)relay_receive(&reply, &ignored);
 }
 
+struct own_events {
+	const json_t *pods;
+	json_t *kept;
+};
+
+/* The namespace may have any number of other Events. */
+static void keep_own_event(void *ctx, const json_t *event)
+{
+	const char *subject = text_at(json_object_get(event, "involvedObject"), "name");
+	const struct own_events *own = ctx;
+
+	JSON_FOR_EACH (pod, json_object_get(own->pods, "items"))
+		if (str_equal(object_name(pod), subject))
+			(void)json_array_append_new(own->kept, json_shared(event));
+}
+
+/* The caller owns the result. */
+static json_t *receive_own_events(const json_t *pods)
+{
+	struct own_events own = {pods, json_array()};
+	struct relay_list list = {.mask = &event_mask, .each = keep_own_event, .ctx = &own};
+
+	relay_receive_page(&list);
+	relay_lists_fini(&list, 1);
+	return own.kept;
+}
+
 /* Returns the number of pods that may still start. */
 static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waited_ms)
 {
 	json_auto_t *found = NULL, *events = NULL;
-	struct err err, ignored;
+	struct err err;
 	size_t n_open = 0;
 
 	relay_send("pods");
@@ -110,7 +136,7 @@ static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waite
 		relay_send("events");
 	found = relay_receive_json(&pods_mask, &err);
 	if (waited_ms >= EVENTS_MS)
-		events = relay_receive_json(&events_mask, &ignored);
+		events = receive_own_events(found);
 	for (size_t i = 0; i < n; i++) {
 		const json_t *pod = find_own_pod(found, pods[i]->number);
 
@@ -132,7 +158,7 @@ static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waite
 void own_pods_start(struct own_pod *const *pods, size_t n)
 {
 	static unsigned last_number;
-	const uint64_t began_ms = now_ms();
+	uint64_t began_ms;
 	size_t n_open = 0;
 	struct err err;
 
@@ -152,6 +178,7 @@ void own_pods_start(struct own_pod *const *pods, size_t n)
 				xasprintf("the pod cannot be created: %s", err.message);
 		n_open += !pods[i]->failure;
 	}
+	began_ms = now_ms();
 	while (n_open > 0) {
 		relay_progress("waiting for %zu pod%s to start", n_open, plural(n_open));
 		(void)poll(NULL, 0, PAUSE_MS);

@@ -4,12 +4,12 @@
 #include "common/kube/kube.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
+#include "statctl/relay/own_limits.h"
+#include "statctl/relay/page_reader.h"
 
-#define MARK "@netclaim "
-
-/* statctl shares the memory limit of statd's container, so a page must be small. Each one costs a start of kubectl. */
-#define PAGE_ITEMS      "1000"
-#define MAX_REPLY_BYTES (48u << 20)
+#define MARK        "@netclaim "
+#define PAGE_ITEMS  "500" /* as kubectl has it */
+#define CHUNK_BYTES 4096
 
 static struct {
 	bool has_requests;
@@ -70,45 +70,77 @@ static int take_failure(const struct buf *text, struct err *err)
 	return -1;
 }
 
-int relay_receive(struct buf *ret, struct err *err)
+/* A reply whose first line was read. */
+struct reply {
+	int64_t status, bytes_left;
+};
+
+static void __attribute__((noreturn)) end_without_plugin(void)
+{
+	fputs("statctl: standard input has no complete reply of 'kubectl netclaim'\n", stderr);
+	exit(EXIT_FAILURE);
+}
+
+static struct reply begin_reply(void)
 {
 	char head[48], *space;
-	int64_t status, size;
+	struct reply reply;
 
 	if (relay.has_requests)
 		fputs(MARK "go\n", stderr);
 	relay.has_requests = false;
+	own_limits_renew();
 	space = fgets(head, sizeof(head), stdin) ? strchr(head, ' ') : NULL;
 	if (space) {
 		*space = '\0';
 		space[1 + strcspn(space + 1, "\n")] = '\0';
 	}
-	if (!space || parse_i64(head, 0, 255, &status) < 0 ||
-		parse_i64(space + 1, 0, MAX_REPLY_BYTES, &size) < 0) {
-		fputs("statctl: standard input has no reply of 'kubectl netclaim', or one of more than 48 MiB\n",
-			stderr);
-		exit(EXIT_FAILURE);
-	}
-	buf_reserve(ret, (size_t)size + 1);
-	ret->len = fread(ret->data, 1, (size_t)size, stdin);
-	ret->data[ret->len] = '\0';
-	return status == 0 ? 0 : take_failure(ret, err);
+	if (!space || parse_i64(head, 0, 255, &reply.status) < 0 ||
+		parse_i64(space + 1, 0, INT64_MAX, &reply.bytes_left) < 0)
+		end_without_plugin();
+	return reply;
+}
+
+/* Returns the number of bytes, and 0 at the end of the reply. */
+static size_t read_chunk(struct reply *reply, char chunk[CHUNK_BYTES])
+{
+	const size_t len = (size_t)MIN(reply->bytes_left, CHUNK_BYTES);
+
+	if (fread(chunk, 1, len, stdin) != len)
+		end_without_plugin();
+	reply->bytes_left -= (int64_t)len;
+	return len;
+}
+
+/* Of a reply that is too long, *ret gets the end. */
+static int read_whole(struct reply *reply, struct buf *ret, struct err *err)
+{
+	const bool is_too_long = reply->bytes_left > MAX_OBJECT_BYTES;
+	char chunk[CHUNK_BYTES];
+
+	buf_puts(ret, "");
+	for (size_t len; (len = read_chunk(reply, chunk)) > 0;)
+		if (reply->bytes_left < MAX_OBJECT_BYTES)
+			buf_put(ret, chunk, len);
+	if (reply->status != 0)
+		return take_failure(ret, err);
+	return is_too_long ? err_set(err, ERR_INVALID, "the reply has more than %u MiB",
+				     MAX_OBJECT_BYTES >> 20)
+			   : 0;
+}
+
+int relay_receive(struct buf *ret, struct err *err)
+{
+	struct reply reply = begin_reply();
+
+	return read_whole(&reply, ret, err);
 }
 
 json_t *relay_receive_json(const struct json_mask *mask, struct err *err)
 {
-	cleanup_buf struct buf reply = BUF_INIT, masked = BUF_INIT;
-	const struct buf *text = mask ? &masked : &reply;
-	json_error_t error;
-	json_t *tree;
+	cleanup_buf struct buf text = BUF_INIT;
 
-	if (relay_receive(&reply, err) < 0 ||
-		(mask && json_mask_text(mask, NULL, reply.data, reply.len, &masked, err) < 0))
-		return NULL;
-	tree = json_loadb(text->data, text->len, JSON_ALLOW_NUL, &error);
-	if (!tree)
-		(void)err_set(err, ERR_INVALID, "the reply is not JSON: %s", error.text);
-	return tree;
+	return relay_receive(&text, err) < 0 ? NULL : decode_bounded(&text, mask, err);
 }
 
 /* --- lists -------------------------------------------------------------------------------- */
@@ -123,20 +155,29 @@ static void ask_for_page(const struct relay_list *list)
 	relay_send("get %s%c%s", list->path, strchr(list->path, '?') ? '&' : '?', query.data);
 }
 
-static void take_page(struct relay_list *list)
+static void collect_item(void *items, const json_t *item)
 {
-	const struct json_mask_member members[] = {{"metadata", NULL}, {"items", list->mask}};
-	json_auto_t *page = relay_receive_json(
-		&(struct json_mask){.members = members, .n_members = ARRAY_SIZE(members)},
-		&list->err);
-	const char *next = text_at(json_object_get(page, "metadata"), "continue");
+	(void)json_array_append_new(items, json_shared(item));
+}
 
-	str_replace(&list->next, *next ? next : NULL);
-	JSON_FOR_EACH (item, json_object_get(page, "items"))
-		if (list->each)
-			list->each(list->ctx, item);
-		else
-			(void)json_array_append_new(list->items, json_shared(item));
+void relay_receive_page(struct relay_list *list)
+{
+	struct page_reader reader = {.mask = list->mask,
+		.each = list->each ? list->each : collect_item,
+		.ctx = list->each ? list->ctx : list->items};
+	struct reply reply = begin_reply();
+	char chunk[CHUNK_BYTES];
+
+	free(take_ptr(list->next));
+	if (reply.status != 0) {
+		cleanup_buf struct buf errors = BUF_INIT;
+
+		(void)read_whole(&reply, &errors, &list->err);
+		return;
+	}
+	for (size_t len; (len = read_chunk(&reply, chunk)) > 0;)
+		page_reader_feed(&reader, chunk, len);
+	(void)page_reader_end(&reader, &list->next, &list->err);
 }
 
 void relay_read_lists(struct relay_list *lists, size_t n)
@@ -154,7 +195,7 @@ void relay_read_lists(struct relay_list *lists, size_t n)
 				ask_for_page(list);
 		ARRAY_FOR_EACH (struct relay_list, list, lists, n) {
 			if (list->next)
-				take_page(list);
+				relay_receive_page(list);
 			has_more |= list->next != NULL;
 		}
 	}
@@ -162,8 +203,10 @@ void relay_read_lists(struct relay_list *lists, size_t n)
 
 void relay_lists_fini(struct relay_list *lists, size_t n)
 {
-	ARRAY_FOR_EACH (struct relay_list, list, lists, n)
+	ARRAY_FOR_EACH (struct relay_list, list, lists, n) {
 		json_decref(take_ptr(list->items));
+		free(take_ptr(list->next));
+	}
 }
 
 bool object_is_ready(const json_t *object)

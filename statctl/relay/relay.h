@@ -12,7 +12,9 @@
  * The plugin knows only the verbs below, so a compromised node cannot use the user's permissions for anything else. The
  * pods of one run are known by their numbers.
  *
- *	get PATH                   one of the lists that the plugin allows
+ *	get PATH                   one of the lists that the plugin allows. It reads netclaim's own pods and workloads only in
+ *	                           netclaim's namespace, although PATH names none
+ *	judge-pods                 what `kubectl netclaim pods -A` finds, as the member "pods" of a summary
  *	node POD COMMAND           `statctl COMMAND -o json` in a pod of netclaim
  *	log POD CONTAINER          the end of the log of a container there
  *	plan-pod NUMBER NODE       creates a pod for `statctl plan` on this node
@@ -60,7 +62,9 @@ struct relay_list {
 	struct err err; /* ERR_NONE if the list was read */
 	char *next;     /* the token of its next page */
 };
-/* Reads all pages of these lists, at the same time. */
+/* Reads the reply to the next request as a page of this list. */
+void relay_receive_page(struct relay_list *list);
+/* Reads all pages of these lists, at the same time. A list that grows with the cluster needs `each`. */
 void relay_read_lists(struct relay_list *lists, size_t n);
 void relay_lists_fini(struct relay_list *lists, size_t n);
 

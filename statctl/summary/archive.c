@@ -2,6 +2,7 @@
 #include "statctl/summary/archive.h"
 
 #include "common/record/json_member.h"
+#include "statctl/relay/page_reader.h"
 #include "statctl/relay/relay.h"
 #include "statctl/summary/summary.h"
 
@@ -9,22 +10,24 @@
 #define REMOVED   "(removed)"
 #define SECRET    "stable_secret" /* the sysctl */
 #define MAX_NODES 10
-#define BLOCK     512 /* of tar */
+
+#define BLOCK              512 /* of tar */
+#define MAX_PATH_IN_HEADER 100
 
 /* --- tar ---------------------------------------------------------------------------------- */
 
-/* The header has the format ustar of POSIX. A name is cut at the 100 bytes that it allows. */
-static void put_file(const char *name, const char *data, size_t len)
+/* The header has the format ustar of POSIX. */
+static void put_entry(const char *path, char type, const char *data, size_t len)
 {
 	static const char padding[BLOCK];
 	char header[BLOCK] = {0};
 	unsigned sum = 0;
 
-	(void)snprintf(header, 100, DIRECTORY "%.83s", name);
+	memcpy(header, path, strnlen(path, MAX_PATH_IN_HEADER));
 	(void)snprintf(header + 100, 48, "0000644%c0000000%c0000000%c%011zo%c%011llo", 0, 0, 0,
 		len, 0, (unsigned long long)(wall_ms() / 1000));
 	memset(header + 148, ' ', 8);
-	header[156] = '0';
+	header[156] = type;
 	(void)snprintf(header + 257, 9, "ustar%c00", 0);
 	for (size_t i = 0; i < sizeof(header); i++)
 		sum += (unsigned char)header[i];
@@ -32,6 +35,19 @@ static void put_file(const char *name, const char *data, size_t len)
 	(void)fwrite(header, 1, sizeof(header), stdout);
 	(void)fwrite(data, 1, len, stdout);
 	(void)fwrite(padding, 1, -len % BLOCK, stdout);
+}
+
+/* A long path goes into an extended header of the format pax. Its record begins with its own length, which has three digits
+ * because the name of a node has at most 253 bytes. */
+static void put_file(const char *name, const char *data, size_t len)
+{
+	cleanup_free char *path = xasprintf(DIRECTORY "%.900s", name);
+	cleanup_free char *record =
+		xasprintf("%zu path=%s\n", strlen("123 path=\n") + strlen(path), path);
+
+	if (strlen(path) > MAX_PATH_IN_HEADER)
+		put_entry(DIRECTORY "long-name", 'x', record, strlen(record));
+	put_entry(path, '0', data, len);
 }
 
 static void put_end(void)
@@ -61,14 +77,35 @@ static void remove_secrets(json_t *tree)
 			remove_secrets((json_t *)(uintptr_t)value);
 }
 
+static int append_text(const char *text, size_t len, void *ctx)
+{
+	struct buf *to = ctx;
+
+	buf_put(to, text, len);
+	return to->len > MAX_OBJECT_BYTES ? -1 : 0;
+}
+
+/* Appends the tree without its secrets. The indentation of a deeply nested tree could fill the memory; such a tree gets none. */
+static void format_tree(json_t *tree, struct buf *to)
+{
+	const size_t start = to->len;
+	cleanup_free char *compact = NULL;
+
+	remove_secrets(tree);
+	if (json_dump_callback(tree, append_text, to, JSON_INDENT(2) | JSON_ENCODE_ANY) == 0)
+		return;
+	compact = allocated(json_dumps(tree, JSON_COMPACT | JSON_ENCODE_ANY));
+	to->len = start;
+	buf_puts(to, compact);
+}
+
 /* Takes the tree. */
 static void put_tree(const char *name, json_t *tree)
 {
-	cleanup_free char *text = NULL;
+	cleanup_buf struct buf text = BUF_INIT;
 
-	remove_secrets(tree);
-	text = allocated(json_dumps(tree, JSON_INDENT(2) | JSON_ENCODE_ANY));
-	put_file(name, text, strlen(text));
+	format_tree(tree, &text);
+	put_file(name, text.data, text.len);
 	json_decref(tree);
 }
 
@@ -84,11 +121,12 @@ static void put_log(const char *name, char *text)
 
 /* --- the lists of a cluster --------------------------------------------------------------- */
 
-#define ITEMS_PER_FILE 200 /* so that statctl holds little at a time */
+/* tar needs the size of a file before its content, so a list is split into files of about this size. */
+#define FILE_BYTES (2u << 20)
 
 struct archived_list {
 	const char *name, *driver_name;
-	json_t *items;
+	struct buf text; /* of the next file, without its closing bracket */
 	unsigned n_files;
 };
 
@@ -96,16 +134,19 @@ static void flush_items(struct archived_list *list)
 {
 	cleanup_free char *name = xasprintf("%s-%u.json", list->name, ++list->n_files);
 
-	put_tree(name, take_ptr(list->items));
-	list->items = json_array();
+	buf_puts(&list->text, "]\n");
+	put_file(name, list->text.data, list->text.len);
+	buf_fini(&list->text);
 }
 
+/* Changes the item, which its reader frees next. */
 static void add_item(void *ctx, const json_t *item)
 {
 	struct archived_list *list = ctx;
 
-	(void)json_array_append_new(list->items, json_deep_copy(item));
-	if (json_array_size(list->items) == ITEMS_PER_FILE)
+	buf_puts(&list->text, list->text.len ? ",\n" : "[");
+	format_tree((json_t *)(uintptr_t)item, &list->text);
+	if (list->text.len >= FILE_BYTES)
 		flush_items(list);
 }
 
@@ -122,10 +163,9 @@ static size_t keep_own(json_t *list, const char *driver_name)
 	return json_array_size(list);
 }
 
-static void add_claim(void *ctx, const json_t *item)
+static void add_claim(void *ctx, const json_t *claim)
 {
 	const struct archived_list *list = ctx;
-	json_auto_t *claim = json_deep_copy(item);
 	const json_t *wanted = json_at(claim, "spec", "devices"),
 		     *allocated =
 			     json_object_get(json_at(claim, "status", "allocation"), "devices");
@@ -156,7 +196,7 @@ JSON_MASK(archived_event_mask, {"involvedObject", NULL}, {"reason", NULL}, {"mes
 static void put_list(const char *name, const char *path, const struct json_mask *mask,
 	const char *driver_name)
 {
-	struct archived_list to = {name, driver_name, json_array(), 0};
+	struct archived_list to = {name, driver_name, BUF_INIT, 0};
 	struct relay_list list = {.path = path,
 		.mask = mask,
 		.each = str_equal(path, PATH_CLAIMS) ? add_claim : add_item,
@@ -164,12 +204,13 @@ static void put_list(const char *name, const char *path, const struct json_mask 
 
 	relay_progress("reading %s", name);
 	relay_read_lists(&list, 1);
-	if (list.err.kind != ERR_NONE)
-		(void)json_array_append_new(
-			to.items, json_pack("{ss}", "notRead", list.err.message));
-	if (json_array_size(to.items) > 0)
+	if (list.err.kind != ERR_NONE) {
+		json_auto_t *remark = json_pack("{ss}", "notRead", list.err.message);
+
+		add_item(&to, remark);
+	}
+	if (to.text.len > 0)
 		flush_items(&to);
-	json_decref(to.items);
 	relay_lists_fini(&list, 1);
 }
 
@@ -189,15 +230,14 @@ static void put_node(const json_t *pod, const char *directory, bool has_statctl)
 	JSON_FOR_EACH (container, containers)
 		relay_send("log %s %s", object_name(pod), text_at(container, "name"));
 	for (size_t i = 0; i < n_commands; i++) {
-		cleanup_free char *name =
-			xasprintf("%.60s/%s.json", directory, node_commands[i]);
+		cleanup_free char *name = xasprintf("%s/%s.json", directory, node_commands[i]);
 		json_t *tree = relay_receive_json(NULL, &err);
 
 		put_tree(name, tree ? tree : json_pack("{ss}", "notRead", err.message));
 	}
 	JSON_FOR_EACH (container, containers) {
 		cleanup_free char *name =
-			xasprintf("%.60s/%.16s.log", directory, text_at(container, "name"));
+			xasprintf("%s/%s.log", directory, text_at(container, "name"));
 		cleanup_buf struct buf text = BUF_INIT;
 
 		(void)relay_receive(&text, &err);
@@ -224,10 +264,12 @@ static void put_nodes(const char *only_node)
 			.mask = &plain_mask}};
 
 	relay_read_lists(lists, ARRAY_SIZE(lists));
+	if (lists[0].err.kind != ERR_NONE)
+		put_tree("nodes/pods.json", json_pack("{ss}", "notRead", lists[0].err.message));
 	JSON_FOR_EACH (pod, chosen) {
 		cleanup_free char *directory = xasprintf(
 			"nodes/%s", text_at(json_object_get(pod, "spec"), "nodeName"));
-		cleanup_free char *name = xasprintf("%.60s/pod.json", directory);
+		cleanup_free char *name = xasprintf("%s/pod.json", directory);
 
 		put_tree(name, json_deep_copy(pod));
 		put_node(pod, directory, true);
@@ -245,7 +287,7 @@ void archive_of_cluster(const char *driver_name, const char *only_node)
 	cleanup_free char *events =
 		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
 
-	put_tree("summary.json", summary_make(driver_name));
+	put_tree("summary.json", summary_make());
 	put_list("daemonsets", PATH_DAEMON_SETS, &plain_mask, driver_name);
 	put_list("clusterconfigs", PATH_CLUSTER_CONFIGS, &plain_mask, driver_name);
 	put_list("nodeconfigs", PATH_NODE_CONFIGS, &plain_mask, driver_name);

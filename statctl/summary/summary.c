@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. So a healthy
- * cluster costs no list with an item for each node. NodeConfigs are read only where they are made by hand or by Cilium's
- * operator. The Nodes and netclaim's pods are read only if the DaemonSet has unready pods.
+ * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. NodeConfigs are
+ * read only where they are made by hand or by Cilium's operator, and netclaim's pods only if the DaemonSet has unready pods.
+ * The plugin judges the users' pods, with the code of its command `pods`.
  */
 #include "statctl/summary/summary.h"
 
 #include "common/kube/objects/node_config.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
+#include "statctl/output/results.h"
 #include "statctl/relay/relay.h"
-#include "statctl/summary/pod_problems.h"
 
 #define RESULT_IN_PROGRESS "in-progress"
 #define START_MS           60000 /* a younger pod of netclaim that is not ready is starting */
@@ -19,14 +19,9 @@ enum {
 	OF_DAEMON_SETS,
 	OF_OPERATOR,
 	OF_CLUSTER_CONFIGS,
-	OF_CLAIMS,
-	OF_PENDING,
-	OF_REFUSALS,
 	N_FIRST_LISTS,
 	OF_DAEMON_PODS = N_FIRST_LISTS,
-	OF_NODES,
 	OF_NODE_CONFIGS,
-	OF_EVENTS,
 	N_SUMMARY_LISTS
 };
 
@@ -171,7 +166,7 @@ static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_re
 		return make_part(RESULT_IN_PROGRESS,
 			"the operator has not processed ClusterConfig %s yet", name);
 	if (selected == 0)
-		return make_part(RESULT_BAD,
+		return make_part(RESULT_NOT_CHECKED,
 			"ClusterConfig %s selects no node: check its nodeSelector", name);
 	if (str_equal(text_at(rollout, "status"), "True"))
 		return make_part(RESULT_GOOD, "ClusterConfig %s is rolled out to %d node%s%s%s",
@@ -186,7 +181,7 @@ static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_re
 		*message ? "; " : "", message);
 }
 
-/* During a rollout, a new network is offered nowhere at first. */
+/* During a rollout, a new network is offered nowhere at first. A network for an empty group of nodes has no fault. */
 static json_t *judge_network(const json_t *status, bool is_settled)
 {
 	const json_t *lacking = json_array_get(json_at(status, "nodes", "notOffering"), 0);
@@ -195,7 +190,8 @@ static json_t *judge_network(const json_t *status, bool is_settled)
 	cleanup_free char *text = lacking ? xasprintf("%s: %s", text_at(lacking, "node"),
 						    text_at(lacking, "reason"))
 					  : xstrdup_opt(problem);
-	const int offering = number_at(status, "nodes", "offering");
+	const int offering = number_at(status, "nodes", "offering"),
+		  selected = number_at(status, "nodes", "selected");
 	json_int_t n_free = -1;
 
 	JSON_FOR_EACH (family, json_object_get(status, "addresses"))
@@ -205,11 +201,12 @@ static json_t *judge_network(const json_t *status, bool is_settled)
 	if (text)
 		str_sanitize(text);
 	return json_pack("{ss ss si si so* sI ss*}", "name", text_at(status, "name"), "result",
-		offering > 0 ? RESULT_GOOD
-		: is_settled ? RESULT_BAD
-			     : RESULT_IN_PROGRESS,
-		"selected", number_at(status, "nodes", "selected"), "offering", offering,
-		"freeAddresses", n_free < 0 ? NULL : json_integer(n_free), "podsWaiting",
+		offering > 0   ? RESULT_GOOD
+		: !is_settled  ? RESULT_IN_PROGRESS
+		: selected > 0 ? RESULT_BAD
+			       : RESULT_NOT_CHECKED,
+		"selected", selected, "offering", offering, "freeAddresses",
+		n_free < 0 ? NULL : json_integer(n_free), "podsWaiting",
 		json_integer_value(json_object_get(status, "podsWaiting")), "problem", text);
 }
 
@@ -227,6 +224,13 @@ static void add_cluster_configs(json_t *summary, const struct relay_list *lists)
 			!deployment || number_at(deployment, "status", "availableReplicas") > 0,
 			is_restarting);
 
+		if (lists[OF_OPERATOR].err.kind != ERR_NONE &&
+			str_equal(text_at(rollout, "result"), RESULT_GOOD))
+			(void)json_object_update_new(rollout,
+				make_part(RESULT_NOT_CHECKED,
+					"%s, but it is unknown whether netclaim-operator still runs: %s",
+					text_at(rollout, "message"),
+					lists[OF_OPERATOR].err.message));
 		(void)json_array_append_new(json_object_get(summary, "rollouts"), rollout);
 		JSON_FOR_EACH (network, json_at(config, "status", "networks"))
 			(void)json_array_append_new(json_object_get(summary, "networks"),
@@ -267,25 +271,13 @@ static void add_lost_fields(json_t *summary, const json_t *configs)
 
 /* --- NodeConfigs that were made by hand, or by Cilium's operator --------------------------- */
 
+/* Only sums are kept, because a large cluster has many NodeConfigs. */
 struct node_configs {
-	json_t *statuses; /* by the node's name */
-	json_t *hidden;   /* the part for the first one with hidden fields, or NULL */
+	size_t n, n_failed;
+	char *first_failure; /* "NODE: MESSAGE" */
+	json_t *networks;    /* by name */
+	json_t *hidden;      /* the part for the first one with hidden fields, or NULL */
 };
-
-/* The specs of a large cluster would not fit into memory, so none is kept. */
-static void note_node_config(void *ctx, const json_t *config)
-{
-	const json_t *status = json_object_get(config, "status");
-	struct node_configs *configs = ctx;
-
-	if (has_unconfirmed_withdrawal(config))
-		return;
-	if (!configs->hidden)
-		configs->hidden = judge_fields(config, json_object_get(config, "spec"),
-			"NodeConfig", CONDITION_ACCEPTED);
-	(void)json_object_set_new(configs->statuses, object_name(config),
-		status ? json_shared(status) : json_object());
-}
 
 /* Builds what the operator would write into status.networks. */
 static void count_network(json_t *networks, const json_t *network, const char *node)
@@ -302,7 +294,7 @@ static void count_network(json_t *networks, const json_t *network, const char *n
 	(void)json_object_set_new(nodes, "offering",
 		json_integer(
 			json_integer_value(json_object_get(nodes, "offering")) + !*problem));
-	if (*problem)
+	if (*problem && json_array_size(json_object_get(nodes, "notOffering")) == 0)
 		(void)json_array_append_new(json_object_get(nodes, "notOffering"),
 			json_pack("{ss ss}", "node", node, "reason", problem));
 }
@@ -323,38 +315,55 @@ static const json_t *find_failed_condition(const json_t *status)
 		       : NULL;
 }
 
-static void add_node_configs(
-	json_t *summary, const struct relay_list *list, bool has_cluster_config)
+static void note_node_config(void *ctx, const json_t *config)
 {
-	json_auto_t *networks = json_object();
+	const json_t *status = json_object_get(config, "status"),
+		     *failed = find_failed_condition(status);
+	struct node_configs *configs = ctx;
+
+	if (has_unconfirmed_withdrawal(config))
+		return;
+	configs->n++;
+	if (failed && configs->n_failed++ == 0)
+		configs->first_failure =
+			xasprintf("%s: %s", object_name(config), text_at(failed, "message"));
+	if (!configs->hidden)
+		configs->hidden = judge_fields(config, json_object_get(config, "spec"),
+			"NodeConfig", CONDITION_ACCEPTED);
+	JSON_FOR_EACH (network,
+		json_object_get(find_condition(status, CONDITION_OFFERED), CONDITION_NETWORKS))
+		count_network(configs->networks, network, object_name(config));
+}
+
+/* A cluster whose NodeConfigs are made by hand may lack the CRD of ClusterConfigs. */
+static bool is_unread(const struct relay_list *cluster_configs)
+{
+	return cluster_configs->err.kind != ERR_NONE &&
+	       cluster_configs->err.kind != ERR_NOT_FOUND;
+}
+
+static void add_node_configs(json_t *summary, const struct relay_list *list,
+	const struct relay_list *cluster_configs)
+{
+	const bool has_cluster_config = json_array_size(cluster_configs->items) > 0;
 	const struct node_configs *configs = list->ctx;
-	const size_t n = json_object_size(configs->statuses);
-	const char *first = NULL;
-	size_t n_failed = 0;
+	const size_t n = configs->n, n_failed = configs->n_failed;
 	json_t *part;
 
-	JSON_FOR_EACH_MEMBER (node, status, configs->statuses) {
-		n_failed += find_failed_condition(status) != NULL;
-		first = first || !find_failed_condition(status) ? first : node;
-		JSON_FOR_EACH (
-			network, json_object_get(find_condition(status, CONDITION_OFFERED),
-					 CONDITION_NETWORKS))
-			count_network(networks, network, node);
-	}
-	JSON_FOR_EACH_MEMBER (name, network, networks)
+	JSON_FOR_EACH_MEMBER (name, network, configs->networks)
 		(void)json_array_append_new(
 			json_object_get(summary, "networks"), judge_network(network, true));
 	if (list->err.kind != ERR_NONE)
 		part = make_part(RESULT_NOT_CHECKED, "%s", list->err.message);
 	else if (configs->hidden)
 		part = json_incref(configs->hidden);
-	else if (first)
-		part = make_part(RESULT_BAD, "%zu of %zu NodeConfig%s %s that of %s: %s",
-			n_failed, n, plural(n),
-			n_failed == 1 ? "is not applied," : "are not applied, such as", first,
-			text_at(find_failed_condition(
-					json_object_get(configs->statuses, first)),
-				"message"));
+	else if (n_failed > 0)
+		part = make_part(RESULT_BAD, "%zu of %zu NodeConfig%s %s that of %s", n_failed,
+			n, plural(n),
+			n_failed == 1 ? "is not applied," : "are not applied, such as",
+			configs->first_failure);
+	else if (is_unread(cluster_configs))
+		return;
 	else if (n == 0 && has_cluster_config)
 		part = make_part(RESULT_BAD,
 			"there is a ClusterConfig, but no node has a NodeConfig: install netclaim-operator, or check Cilium's operator and the nodeSelector");
@@ -390,81 +399,61 @@ JSON_MASK(cluster_config_mask, {"metadata", &managed_metadata_mask}, {"spec", NU
 JSON_MASK(node_config_mask, {"metadata", &managed_metadata_mask}, {"spec", NULL},
 	{"status", &conditions_mask});
 
-json_t *summary_make(const char *driver_name)
+/* Reads the reply to "judge-pods". */
+static json_t *receive_pods(void)
 {
-	json_auto_t *unready_nodes = json_array(), *statuses = json_object();
+	struct err err;
+	json_t *pods = relay_receive_json(NULL, &err);
+
+	return pods ? pods
+		    : json_pack("{si si s[] ss ss}", "withDevices", 0, "withProblems", 0,
+			      "problems", "result", RESULT_NOT_CHECKED, "notChecked",
+			      err.message);
+}
+
+json_t *summary_make(void)
+{
+	json_auto_t *unready_nodes = json_array(), *networks = json_object();
 	struct unready_pods unready = {unready_nodes, false};
-	struct node_configs node_configs = {statuses, NULL};
-	cleanup_free char *events =
-		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
-	cleanup_free char *refusals = xasprintf("%s,reason=AttachFailed", events);
-	struct pod_problems pods;
+	struct node_configs node_configs = {.networks = networks};
 	struct relay_list lists[N_SUMMARY_LISTS] = {
 		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},
 		[OF_OPERATOR] = {.path = PATH_OPERATOR, .mask = &status_only_mask},
 		[OF_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
 			.mask = &cluster_config_mask},
-		[OF_CLAIMS] = {.path = PATH_CLAIMS,
-			.mask = pod_problems_claim_mask,
-			.each = pod_problems_add_claim,
-			.ctx = &pods},
-		[OF_PENDING] = {.path = "/api/v1/pods?fieldSelector=status.phase=Pending",
-			.mask = pod_problems_pod_mask,
-			.each = pod_problems_add_pending,
-			.ctx = &pods},
-		[OF_REFUSALS] = {.path = refusals,
-			.mask = pod_problems_event_mask,
-			.each = pod_problems_add_event,
-			.ctx = &pods},
 		[OF_DAEMON_PODS] = {.path = NULL,
 			.mask = &readiness_mask,
 			.each = add_unready_pod,
 			.ctx = &unready},
-		[OF_NODES] = {.path = NULL,
-			.mask = &readiness_mask,
-			.each = pod_problems_add_node,
-			.ctx = &pods},
 		[OF_NODE_CONFIGS] = {.path = NULL,
 			.mask = &node_config_mask,
 			.each = note_node_config,
 			.ctx = &node_configs},
-		[OF_EVENTS] = {.path = NULL,
-			.mask = pod_problems_event_mask,
-			.each = pod_problems_add_event,
-			.ctx = &pods},
 	};
-	const struct err *unread;
-	bool has_cluster_config;
+	const struct relay_list *cluster_configs = &lists[OF_CLUSTER_CONFIGS];
 	json_t *summary;
 
-	pod_problems_init(&pods, driver_name);
 	relay_read_lists(lists, N_FIRST_LISTS);
 	lists[OF_DAEMON_PODS].path =
 		has_unready_daemons(lists[OF_DAEMON_SETS].items) ? PATH_DAEMON_PODS : NULL;
-	lists[OF_NODES].path = lists[OF_DAEMON_PODS].path ? PATH_NODES : NULL;
-	has_cluster_config = json_array_size(lists[OF_CLUSTER_CONFIGS].items) > 0;
-	lists[OF_NODE_CONFIGS].path =
-		!has_cluster_config || lacks_operator(lists) ? PATH_NODE_CONFIGS : NULL;
-	lists[OF_EVENTS].path = json_array_size(pods.pending) > 0 ? events : NULL;
+	if (json_array_size(cluster_configs->items) == 0 || lacks_operator(lists))
+		lists[OF_NODE_CONFIGS].path = PATH_NODE_CONFIGS;
 	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
-	pod_problems_read_refused(&pods);
+	relay_send("judge-pods");
 	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
 		judge_daemons(&lists[OF_DAEMON_SETS], &lists[OF_DAEMON_PODS]), "rollouts",
-		"networks", "pods",
-		pod_problems_end(
-			&pods, json_at(json_array_get(lists[OF_CLUSTER_CONFIGS].items, 0),
-				       "status", STATUS_LEFT_PODS)));
-	unread = &lists[lists[OF_CLAIMS].err.kind != ERR_NONE ? OF_CLAIMS : OF_PENDING].err;
-	if (unread->kind != ERR_NONE)
-		(void)json_object_set_new(json_object_get(summary, "pods"), "notChecked",
-			json_string(unread->message));
+		"networks", "pods", receive_pods());
+	if (is_unread(cluster_configs))
+		(void)json_array_append_new(json_object_get(summary, "rollouts"),
+			make_part(RESULT_NOT_CHECKED, "%s", cluster_configs->err.message));
 	if (lists[OF_NODE_CONFIGS].path) {
-		add_lost_fields(summary, lists[OF_CLUSTER_CONFIGS].items);
-		add_node_configs(summary, &lists[OF_NODE_CONFIGS], has_cluster_config);
+		add_lost_fields(summary, cluster_configs->items);
+		add_node_configs(summary, &lists[OF_NODE_CONFIGS], cluster_configs);
 	} else {
 		add_cluster_configs(summary, lists);
 	}
 	json_decref(node_configs.hidden);
+	free(node_configs.first_failure);
 	relay_lists_fini(lists, N_SUMMARY_LISTS);
 	return summary;
 }

@@ -6,7 +6,7 @@
 #include "statctl/output/output.h"
 
 /* The caller owns the result; statctl(1) describes it. What the user may not list is reported as not checked. */
-json_t *summary_make(const char *driver_name);
+json_t *summary_make(void);
 /* Returns whether the cluster has a problem that does not pass by itself, apart from those of single pods. */
 bool summary_has_problem(const json_t *summary);
 void summary_print(const json_t *summary);

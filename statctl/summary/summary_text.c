@@ -134,6 +134,9 @@ void summary_print(const json_t *summary)
 				RESULT_BAD)
 				? "; nodes where netclaim is not ready may have unreported problems"
 				: "");
+	if (*text_at(pods, "partlyChecked"))
+		output_field("pods", TINT_NONE, "not checked fully: %s",
+			text_at(pods, "partlyChecked"));
 	print_networks(json_object_get(summary, "networks"));
 	print_pod_problems(json_object_get(pods, "problems"));
 	output_blank();

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """How long `kubectl netclaim test`, `plan` and `status` take in the cluster of tests/local, beside
-what kubectl alone needs there. For `status` the cluster also gets played nodes."""
+what kubectl alone needs there. For `status` the cluster also gets played nodes. The memory
+of statctl is measured with copies of a real node's objects."""
 
 import contextlib
 import json
@@ -11,19 +12,23 @@ import time
 
 import pod_measures  # isort: skip, it extends the path
 import netclaim as nc
+import releases
 from children_measures import PARENT, ip
 from lost_measures import DAMPER_SECONDS, cost
 from node import Node, daemons_with
+from played_plugin import CLUSTER_CONFIGS, NODE_CONFIGS, PlayedPlugin, for_each_node
 from procs import wait_for
 from report import median
 
 RUNS = 5
+GOAL_MIB = 48
 NETWORKS = [
     {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.100-192.168.1.199"},
     {"name": "storage", "subnet": "10.8.0.0/16"},
     {"name": "iot", "subnet": "10.9.0.0/16"},
 ]
 PLAYED = "played"  # the namespace of the played nodes' pods
+SLICES = "/apis/resource.k8s.io/v1/resourceslices"
 CLAIMS = "/apis/resource.k8s.io/v1/namespaces/{}/resourceclaims"
 
 
@@ -31,12 +36,15 @@ def commands(report, chosen):
     """In a process of its own, because the cluster takes that into another network namespace."""
     argv = [sys.executable, "-B", __file__, str(chosen.many), str(1 if chosen.smoke else RUNS)]
     done = subprocess.run(argv, stdout=subprocess.PIPE, text=True, check=True)
+    times, memory = json.loads(done.stdout)
     rows = [
         [name, median(own), max(own), bare_name, median(bare), median(own) / median(bare), goal]
-        for name, own, bare_name, bare, goal in json.loads(done.stdout)
+        for name, own, bare_name, bare, goal in times
     ]
     columns = ["s", "median", "max", "beside", "median", "ratio", "goal"]
     report.table("commands", "The commands of kubectl netclaim", columns, rows)
+    columns = ["MiB", releases.LAST, "this build", "ratio", "goal"]
+    report.table("command-memory", "Peak memory in statd's container", columns, memory)
 
 
 def examples(report, chosen):
@@ -77,12 +85,42 @@ def pods_and_their_end(cluster, count):
     return time.monotonic() - begin
 
 
+def memory_rows(cluster, values, count):
+    """Each of these nodes has the objects of the first real one, and ten claims."""
+    from real_cluster import NODE
+
+    def of_node(path):
+        return [each for each in cluster.items(path) if NODE in json.dumps(each)]
+
+    own = "?labelSelector=app.kubernetes.io/name=netclaim"
+    models = {
+        "nodes": of_node("/api/v1/nodes"),
+        "pods": of_node(f"/api/v1/pods{own}"),
+        NODE_CONFIGS: of_node(f"/apis/cilium.io/v2alpha1/{NODE_CONFIGS}"),
+        "resourceslices": cluster.slices(spec_nodeName=NODE),
+        "resourceclaims": of_node(CLAIMS.format("default"))[:1] * 10,
+    }
+    assert all(models.values())
+    assert sum(len(each["spec"]["devices"]) for each in models["resourceslices"]) == 3 * 64
+    lists = {kind: for_each_node(objects, NODE, count) for kind, objects in models.items()}
+    configs = cluster.items(f"/apis/cilium.io/v2alpha1/{CLUSTER_CONFIGS}")
+    lists[CLUSTER_CONFIGS] = [*map(json.dumps, configs)]
+    plugin = PlayedPlugin(cluster.desk, lists, NETWORKS)
+    for words in ["report"], ["summary"], ["plan", values], ["test"]:
+        plugin.run(*words, build=releases.released(releases.LAST).build)
+        old = plugin.peak_mib
+        assert plugin.run(*words).stat().st_size and plugin.status in (0, 4), plugin.errors
+        yield [f"{words[0]}, {count} nodes", old, plugin.peak_mib, plugin.peak_mib / old, GOAL_MIB]
+
+
 def add_played_nodes(cluster, count):
-    """Each has a pod with netclaim's label, and a claim. Returns when they run the networks."""
+    """Each has ResourceSlices, and a pod with a claim. Returns when they run the networks."""
     from fleet import each
     from operator_netclaim import CONFIGS
+    from real_cluster import NODE
     from scale_played_nodes import BackgroundNodes
 
+    slices = [each["spec"] for each in cluster.slices(spec_nodeName=NODE)]
     model = cluster.items(CLAIMS.format("default"))[0]
     cluster.ok("POST", "/api/v1/namespaces", {"metadata": {"name": PLAYED}})
     account = {"metadata": {"name": "default"}}
@@ -93,8 +131,11 @@ def add_played_nodes(cluster, count):
 
     def add(name):
         cluster.make_node(name)
-        pod = cluster.make_pod(PLAYED, name, node=name)
-        pod["metadata"]["labels"] = {"app.kubernetes.io/name": "netclaim"}
+        for number, spec in enumerate(slices):
+            own = spec | {"nodeName": name, "pool": spec["pool"] | {"name": name}}
+            metadata = {"name": f"{name}-{number}"}
+            cluster.ok("POST", SLICES, {"metadata": metadata, "spec": own})
+        pod = cluster.make_pod(PLAYED, name, {"lan": name}, node=name)
         pod["status"]["phase"] = "Running"
         cluster.ok("PUT", f"/api/v1/namespaces/{PLAYED}/pods/{name}/status", pod)
         claim = {"metadata": {"name": name}, "spec": model["spec"]}
@@ -144,6 +185,7 @@ def main(n_nodes, n_runs):
             )
             for words, count, goal in ((["test"], 6, 20), (["plan", values], 2, None))
         ]
+        memory = [r for n in (n_nodes // 10 or 1, n_nodes) for r in memory_rows(cluster, values, n)]
         # It would find that the played nodes send no heartbeat.
         cluster.processes["kube-controller-manager"].popen.send_signal(signal.SIGSTOP)
         with contextlib.closing(add_played_nodes(cluster, n_nodes)):
@@ -159,7 +201,7 @@ def main(n_nodes, n_runs):
                     2,
                 )
             )
-    json.dump(rows, sys.stdout)
+    json.dump([rows, memory], sys.stdout)
 
 
 if __name__ == "__main__":

@@ -149,6 +149,17 @@ class RealCluster(Cluster):
     def shell(self, script):
         return self.run("bash", "-c", script)
 
+    def shell_of_reader(self, script):
+        """For the commands of the manual: with the Pod Security level of Talos, and the kuberc that Kubernetes recommends. The reader
+        confirms a `kubectl delete` of the page itself."""
+        (self.desk / "kuberc").write_text(json.dumps(doc_commands.RECOMMENDED_KUBERC))
+        confirm = 'kubectl() { case " $* " in *" delete "*) echo y | command kubectl "$@" ;; *) command kubectl "$@" ;; esac; }'
+        self.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce=baseline")
+        try:
+            return self.shell(f"export KUBERC={self.desk}/kuberc\nexec </dev/null\n{confirm}\n{script}")
+        finally:
+            self.kubectl("label", "namespace", "default", "pod-security.kubernetes.io/enforce-")
+
     def kubectl(self, *arguments, check=True):
         return self.run("kubectl", *arguments, check=check)
 
@@ -165,7 +176,7 @@ class RealCluster(Cluster):
     def remove_netclaim(self):
         """As docs/update.md says."""
         commands = doc_commands.read("docs/update.md", "Remove from a cluster")
-        doc_commands.run(commands, lambda script: self.shell(f"PATH=$PWD/k8s:$PATH\n{script}"), {"uninstall": "uninstall --crds"})
+        doc_commands.run(commands, lambda script: self.shell_of_reader(f"PATH=$PWD/k8s:$PATH\n{script}"), {"uninstall": "uninstall --crds"})
         self.check_removed()
 
     def check_removed(self):

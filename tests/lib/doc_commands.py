@@ -17,6 +17,11 @@ import yaml
 from procs import ROOT
 
 MARK = "--- the next block ---"
+RECOMMENDED_KUBERC = {
+    "apiVersion": "kubectl.config.k8s.io/v1beta1", "kind": "Preference",
+    "defaults": [{"command": "apply", "options": [{"name": "server-side", "default": "true"}]},
+                 {"command": "delete", "options": [{"name": "interactive", "default": "true"}]}],
+}
 
 
 @dataclass

@@ -13,6 +13,7 @@ TOOLS = [
     "awk",
     "cat",
     "date",
+    "dd",
     "grep",
     "gzip",
     "mkfifo",

@@ -73,7 +73,7 @@ def check_connection(cluster):
     """db-1 reaches db-0 by its name, and the packets arrive at net1."""
     wait_name(cluster, "db-0.db", "db-0")
     wait_name(cluster, "db", "db-0", "db-1")
-    doc_commands.run(doc_commands.read(PAGE, "Use the names"), cluster.shell)
+    doc_commands.run(doc_commands.read(PAGE, "Use the names"), cluster.shell_of_reader)
     assert " dev net1 " in cluster.in_pod("db-1", f"ip route get {cluster.address_of('db-0')}")
     # whichever end has closed the connection first still has it in TIME_WAIT
     ends = f"{cluster.address_of('db-0')}:8080", f"{cluster.address_of('db-1')}:"
@@ -85,7 +85,7 @@ def check_connection(cluster):
 @pytest.mark.usefixtures("dns")
 def test_name_of_a_pod_before_and_after_a_drain(cluster):
     commands = doc_commands.read(PAGE, "Turn it on", "Name the pods")
-    doc_commands.run(commands, cluster.shell)
+    doc_commands.run(commands, cluster.shell_of_reader)
     check_connection(cluster)
 
     node, address = cluster.pod("default", "db-0")["spec"]["nodeName"], cluster.address_of("db-0")

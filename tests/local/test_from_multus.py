@@ -51,7 +51,7 @@ def follow(cluster, workloads):
         (cluster.desk / "statctl").symlink_to(BUILD / "statctl")
         commands = doc_commands.read(PAGE, *sections)
         path = f"PATH={cluster.source}/k8s:$PATH"
-        doc_commands.run(commands, lambda script: cluster.shell(f"{path}\n{script}"))
+        doc_commands.run(commands, lambda script: cluster.shell_of_reader(f"{path}\n{script}"))
 
     cluster.apply(CRD)
     definition = doc_commands.manifests(PAGE, "A macvlan network")[0]

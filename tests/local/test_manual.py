@@ -17,7 +17,9 @@ def test_getting_started(cluster):
         "/usr/local/bin": str(cluster.desk),
         "values.yaml": str(cluster.desk / "values.yaml"),
     }
-    doc_commands.run(doc_commands.read("docs/cluster.md", *sections), cluster.shell, changes)
+    doc_commands.run(
+        doc_commands.read("docs/cluster.md", *sections), cluster.shell_of_reader, changes
+    )
     pods = [cluster.pod("default", name) for name in cluster.pods_of("peer")]
     assert {pod["spec"]["nodeName"] for pod in pods} == set(NODES)
     refusal = cluster.shell("k8s/kubectl-netclaim uninstall 2>&1 && echo removed || true")
@@ -33,6 +35,8 @@ def test_with_kubectl(cluster):
         "/usr/local/bin": str(cluster.desk),
         "node=worker-1": f"node={NODE}",
     }
-    doc_commands.run(doc_commands.read("docs/installation.md", *sections), cluster.shell, changes)
+    doc_commands.run(
+        doc_commands.read("docs/installation.md", *sections), cluster.shell_of_reader, changes
+    )
     cluster.remove_netclaim()
     shutil.copytree(ROOT / "k8s", cluster.source / "k8s", dirs_exist_ok=True)  # the page edits them

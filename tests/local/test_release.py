@@ -30,8 +30,8 @@ def test_update_under_a_ping(cluster, tmp_path):
     assert runs(cluster, last.build)
     planned = cluster.shell(f"k8s/kubectl-netclaim plan k8s/lan/values.yaml --image={IMAGE}")
     assert "lan: new; 2 of 2 nodes can offer it" in planned
-    refused = cluster.shell("! k8s/kubectl-netclaim plan k8s/lan/values.yaml 2>&1")
-    assert "is too old for plan" in refused
+    assert "2 with devices, 0 with a problem" in cluster.shell("k8s/kubectl-netclaim summary")
+    assert "Wrote" in cluster.shell(f"k8s/kubectl-netclaim report {tmp_path}/report.tar.gz")
     assert cluster.shell("k8s/kubectl-netclaim status").count("serving") == 2
     addresses = [cluster.address_of(name) for name in (left, right)]
     log = cluster.job / NODE / "ping"

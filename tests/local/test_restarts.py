@@ -54,7 +54,7 @@ def test_power_failure(cluster):
     assert cluster.kubectl("get", f"--raw=/api/v1/nodes/{node}/proxy/healthz") == "ok"
     wait_for(lambda: cluster.is_serving(node), SECONDS, "netclaim after the boot")
     commands = doc_commands.read("docs/troubleshooting.md", "A pod waits although netclaim is back")
-    doc_commands.run(commands, cluster.shell, {"my-pod": name})
+    doc_commands.run(commands, cluster.shell_of_reader, {"my-pod": name})
     wait_for(
         lambda: container() != before and lan_pods.is_running(cluster, name), 15, "a new container"
     )

@@ -86,7 +86,7 @@ def test_generated_files_are_current(builddir, tmp_path):
     subprocess.run([ROOT / "scripts/manifests.py", builddir / "statctl", tmp_path], check=True)
     written = sorted(str(path.relative_to(tmp_path)) for path in tmp_path.rglob("*.yaml"))
     assert written == [path for path in MANIFESTS if path.startswith("crds/") or path == "parameters.yaml"]
-    stale = [path for path in (*written, "values.schema.json") if (ROOT / "k8s" / path).read_text() != (tmp_path / path).read_text()]
+    stale = [path for path in (*written, "values.schema.json", "kubectl-netclaim") if (ROOT / "k8s" / path).read_text() != (tmp_path / path).read_text()]
     assert not stale, "run: make manifests"
 
 

@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 """k8s/kubectl-netclaim with a stub of kubectl: which pods it asks, in which cluster, and its exit status."""
+import gzip
 import ipaddress
 import json
 import os
 import select
 import subprocess
+import time
 
 import pytest
 import yaml
 
+import releases
 import shells
 
 DRIVER = "networkdriver.cilium.io"
@@ -19,6 +22,8 @@ import json, os, re, sys
 words, nodes = sys.argv[1:], json.loads(os.environ["NODES"])
 with open(sys.argv[0] + ".log", "a") as log:
     print(json.dumps(words), file=log)
+if "clusterrolebindings" in words:
+    sys.exit(print("netclaim ns"))
 if "--raw" in words or "label" in words:  # no pod can make the summary of status
     sys.exit()
 if "exec" in words:
@@ -99,13 +104,46 @@ def test_node_that_does_not_answer_is_named(plugin, tmp_path):
     if plugin.command[0].resolve().name == "busybox":
         pytest.skip("this shell has sleep built in")
     (tmp_path / "sleep").unlink()
-    (tmp_path / "sleep").symlink_to("/bin/true")
+    (tmp_path / "sleep").write_text('#!/bin/sh\n[ "$1" = 10 ] || exec /bin/sleep "$1"\n')
+    (tmp_path / "sleep").chmod(0o755)
     environment = plugin.environment | {"NODES": json.dumps({"b": 0})}
     argv = ["/usr/bin/timeout", "20", *plugin.command, "diagnose", "default/on-b"]
     pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
     with subprocess.Popen(argv, env=environment, text=True, **pipes) as process:
         assert "Node b has not answered" in process.stderr.readline()
         assert process.communicate() == ("pod-b\n", "") and process.returncode == 0
+
+
+@pytest.mark.parametrize("words", ["--node=b devices", "summary"])
+def test_wait_for_a_silent_node_ends(plugin, tmp_path, words):
+    """A stub of sleep makes the time pass at once."""
+    if plugin.command[0].resolve().name == "busybox":
+        pytest.skip("this shell has sleep built in")
+    (tmp_path / "sleep").unlink()
+    (tmp_path / "sleep").symlink_to("/bin/true")
+    (tmp_path / "kubectl").write_text(KUBECTL_OF_SILENT_NODE.replace("label)", 'get) [ "$2" != pods ] || echo pod-b b ;;\nlabel)'))
+    os.mkfifo(tmp_path / "kubectl.fifo")
+    done = subprocess.run([*plugin.command, *words.split()], env=plugin.environment, capture_output=True, text=True, timeout=60, check=False)
+    assert done.returncode == 1 and ("within 120 s" in done.stderr or "for 300 s" in done.stderr) and "Terminated" not in done.stderr
+
+
+def test_kubectl_that_has_called_the_plugin_gets_its_options(plugin, tmp_path):
+    (tmp_path / "my kubectl").write_text(f'#!/bin/sh\nexec {tmp_path}/kubectl --mine "$@"\n')
+    (tmp_path / "my kubectl").chmod(0o755)
+    options = ["--kuberc=rc", "--as-user-extra=a=b", "--disable-compression"]
+    assert plugin({"a": 0}, *options, "devices", KUBECTL_PATH=str(tmp_path / "my kubectl"))[0] == 0
+    assert [call[:4] for call in plugin.calls] == [["--mine", *options]] * 3
+    assert plugin({"a": 0}, "devices", KUBECTL_PATH="/var/lib/rancher/k3s/data/bin/k3s")[:2] == (0, ["pod-a"])
+
+
+@pytest.mark.parametrize(("content", "is_replaced"), [(b"networks: []\n", False), (gzip.compress(b"backup/"), False), (b"", True),
+                                                      (gzip.compress(b"netclaim-report/summary.json\0"), True)],
+                         ids=["values", "another archive", "empty", "a report"])
+def test_report_replaces_only_a_report(plugin, tmp_path, content, is_replaced):
+    (tmp_path / "kubectl").write_text(KUBECTL_OF_ONE_SILENT_NODE.replace(" a b ;;", " a ;;"))
+    (tmp_path / "file").write_bytes(content)
+    assert plugin({}, "report", str(tmp_path / "file"))[0] == (0 if is_replaced else 2)
+    assert ((tmp_path / "file").read_bytes() != content) == is_replaced
 
 
 def test_statd_that_does_not_run_is_named(plugin):
@@ -272,7 +310,29 @@ def test_running_pod_that_never_got_its_claim_has_a_remedy(plugin):
         assert ("create it again" in json.loads(plugin.stdout)[0]["problem"]) == has_remedy
 
 
+def test_listed_problems_decide_and_not_the_message(plugin):
+    for n_listed, message, expected in (0, "all is well", None), (1, "Device is ready", "Device is ready"):
+        lines = [*claim_of("ns/web", "b"), f"problems|{n_listed}", f"condition|True|Ready|{message}", *RUNS]
+        plugin({}, "pods", "-ojson", RECORDS=records(*lines))
+        assert json.loads(plugin.stdout)[0]["problem"] == expected
+
+
+def test_pod_that_only_starts_or_ends_has_a_minute(plugin):
+    def results(age_s, *events):
+        then = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() - age_s))
+        claims = [*claim_of("ns/web", "b"), f"condition|False|NotAttached|no sandbox|{then}", *claim_of("ns/db", "b")[:4]]
+        pods = [RUNS[0], "pending", RUNS[1], "pod|ns|db|u2|b|", f"since|2020-01-01T00:00:00Z|{then}", "pending", "uses|db|db",
+                "pod|ns|queued|u3||", f"since|{then}", f"limit|{DRIVER}/lan|1"]
+        plugin({}, "pods", "-ojson", RECORDS=records(*events, *claims, *pods))
+        return [row["result"] for row in json.loads(plugin.stdout)]
+
+    assert results(0) == ["in-progress"] * 3
+    assert results(61) == ["bad"] * 3
+    assert results(0, "event|uid|2026|AttachWaiting|x", "event|uid-db|2026|PrepareFailed|x") == ["bad", "bad", "in-progress"]
+
+
 def test_problem_of_a_ready_device_is_shown(plugin):
+    """Up to release 0.6.0, only the message shows it."""
     def problem(message, *more):
         lines = [*claim_of("ns/web", "b"), f"condition|True|Ready|{message}", *more, *RUNS]
         plugin({}, "pods", "-ojson", RECORDS=records(*lines))
@@ -385,6 +445,14 @@ def test_pod_of_plan_mounts_only_what_it_reads(plugin, tmp_path):
     places = {each["name"]: each["mountPath"] for each in spec["containers"][0]["volumeMounts"]}
     mounts = {v["hostPath"]["path"]: places[v["name"]] for v in spec["volumes"] if "hostPath" in v}
     assert mounts == {p: f"/host{p}" for p in ("/run/netclaim", "/run/nri", "/proc/sys/net")}
+
+
+@pytest.mark.slow
+def test_image_of_a_release_without_plan(plugin, tmp_path):
+    older = releases.released("0.5.0").build / "statctl"
+    (tmp_path / "kubectl").write_text(KUBECTL_OF_SILENT_NODE.replace('read -r _ <"$0.fifo"', f"{older} --cluster plan"))
+    status, _, said = plugin({}, "plan", "-")
+    assert status == 1 and "is too old for plan" in said
 
 
 # Its "exec" is silent until the test opens a FIFO.
