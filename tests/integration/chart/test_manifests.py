@@ -441,7 +441,7 @@ def test_examples_can_be_applied_together():
     objects = [found for path in EXAMPLES for found in documents(path)]
     names = [(found["kind"], found["metadata"]["name"]) for found in objects]
     assert sorted(names) == sorted(set(names))
-    assert {container["image"] for pod in of_kind(objects, "Pod") for container in pod["spec"]["containers"]} == {"busybox", "python:3-slim"}
+    assert {container["image"] for pod in of_kind(objects, "Pod") for container in pod["spec"]["containers"]} == {"alpine", "busybox", "python:3-slim"}
 
 
 def test_examples_have_every_kind_of_device():

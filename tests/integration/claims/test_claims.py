@@ -144,12 +144,12 @@ def test_status_entry(at):
          "message": "The pod's sandbox has not been made yet", "observedGeneration": 1}]
     assert dedicated == {"driver": nc.DRIVER, "pool": nc.NODE, "device": "dummy0",
                          "data": {"Manager": "dummy", "Dev": {"Name": "dummy0"},
-                                  "Config": {"podIfName": "net1"}, "LogicalPool": "fast-net"},
+                                  "Config": {"podIfName": "net1"}, "LogicalPool": "fast-net", "Problems": []},
                          "networkData": {"interfaceName": "net1"}}
     assert shared["shareID"] == SHARE_A
     assert shared["networkData"] == {"interfaceName": "net9"}, "the prepared device's own name"
     assert shared["data"] == {"Manager": "rxQueue", "Dev": {"prepared": True, "queue": 7}, "Config": {},
-                              "ConsumedCapacity": {"rxQueues": "1"}, "LogicalPool": "rx-queue-pool"}
+                              "ConsumedCapacity": {"rxQueues": "1"}, "LogicalPool": "rx-queue-pool", "Problems": []}
 
 
 def make_status_unwritable(at):
