@@ -186,7 +186,8 @@ PARTS_statctl := commands summary proving planning diagnosis check convert predi
 PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 
-# the parts of statd that statctl links, too: it reads configurations and claims as statd does
+# the parts of statd that other programs link, too: they read configurations and claims as statd does
+SHARED_operatord := config
 SHARED_statctl := example plan claims addresses slices tables config
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp)

@@ -13,9 +13,11 @@
 #include "operatord/operatord.h"
 
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 #include "operatord/division/division.h"
 #include "operatord/leader/controller.h"
 #include "operatord/writes/ledger_calls.h"
+#include "statd/config/config.h"
 
 #define LEASE_NAME   "netclaim-operator"
 #define SETTLE_MS    10     /* events that come together are one decision */
@@ -139,10 +141,12 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 		watched->o->world.synced[SOURCE_API_SERVER] = watched->o->world.hosts.is_forbidden = true;
 		decide_soon(watched->o);
 	}
-	if (watched->source != SOURCE_NODES || error->status != 404)
-		return;
-	LOG(ERROR, NO_FIELDS, "the kind CiliumNode was deleted; restart to use the Nodes of Kubernetes");
-	daemon_fail(&watched->o->daemon);
+	if (watched->source == SOURCE_CILIUM_NODES && error->status == 404) {
+		LOG(INFO, NO_FIELDS, "the kind CiliumNode was deleted; nodes are selected by the labels of Nodes");
+		kube_watch_free(take_ptr(watched->o->watched[SOURCE_CILIUM_NODES].watch));
+		on_begin(ctx);
+		on_synced(ctx, "0");
+	}
 }
 
 static const struct kube_watch_ops watch_ops = {
@@ -171,7 +175,7 @@ static void on_refresh(uv_timer_t *timer)
 	watch(o, SOURCE_OBJECTS);
 }
 
-/* --- which kind of nodes ------------------------------------------------------------------ */
+/* --- whether there are CiliumNodes -------------------------------------------------------- */
 
 static void probe(struct operatord *o);
 
@@ -194,18 +198,16 @@ static void on_probed(void *ctx, const struct kube_error *error, const json_t *l
 			kube_backoff_ms(o->attempts++, error->retry_after_ms), 0);
 		return;
 	}
-	LOG(INFO, NO_FIELDS, "nodes are selected by the labels of %s", has_cilium ? "CiliumNodes" : "Nodes");
-	o->watched[SOURCE_NODES].path = has_cilium ? kube_path("cilium.io/v2", NULL, CILIUM_NODES, NULL, NULL)
-						   : kube_path("v1", NULL, "nodes", NULL, NULL);
+	LOG(INFO, NO_FIELDS, "nodes are selected by the labels of Nodes%s", has_cilium ? " and CiliumNodes" : "");
 	o->world.has_cilium = has_cilium;
 	watch(o, SOURCE_NODES);
 	if (has_cilium)
-		watch(o, SOURCE_READINESS);
+		watch(o, SOURCE_CILIUM_NODES);
 }
 
 static void probe(struct operatord *o)
 {
-	cleanup_free char *path = kube_path("cilium.io/v2", NULL, CILIUM_NODES, NULL, NULL);
+	const char *path = o->watched[SOURCE_CILIUM_NODES].path;
 
 	(void)kube_start(o->kube, &(struct kube_request){.method = "GET", .path = path, .query = "limit=1"},
 		on_probed, o);
@@ -276,10 +278,26 @@ void operatord_stop(void *ctx)
 
 /* --- starting ----------------------------------------------------------------------------- */
 
+/* With statd's own code, so the operator and the nodes of one release agree. */
+static char *find_mistake(const json_t *spec)
+{
+	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND,
+		"metadata", "name", "node", "spec", json_is_object(spec) ? json_shared(spec) : json_object());
+	struct node_config config;
+	struct err err;
+
+	if (config_decode(object, NULL, NULL, &config, &err) < 0) {
+		str_sanitize(err.message);
+		return xstrdup(err.message);
+	}
+	config_fini(&config);
+	return NULL;
+}
+
 int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_options *options,
 	struct err *err)
 {
-	*o = (struct operatord){.loop = loop, .options = options, .decide_ms = UINT64_MAX};
+	*o = (struct operatord){.loop = loop, .options = options, .decide_ms = UINT64_MAX, .world.check_spec = find_mistake};
 	if (rollout_parse_max(options->max_unavailable, &o->limits, err) < 0)
 		return -1;
 	o->limits.deadline_ms = (uint64_t)options->deadline_s * 1000;
@@ -318,7 +336,8 @@ void operatord_start(struct operatord *o)
 		NULL);
 	o->watched[SOURCE_OBJECTS].path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL,
 		NULL);
-	o->watched[SOURCE_READINESS].path = kube_path("v1", NULL, "nodes", NULL, NULL);
+	o->watched[SOURCE_NODES].path = kube_path("v1", NULL, "nodes", NULL, NULL);
+	o->watched[SOURCE_CILIUM_NODES].path = kube_path("cilium.io/v2", NULL, CILIUM_NODES, NULL, NULL);
 	o->watched[SOURCE_SERVICES].path = kube_path("v1", NULL, "services", NULL, NULL);
 	o->watched[SOURCE_API_SERVER].path = kube_path("discovery.k8s.io/v1", "default", "endpointslices", NULL, NULL);
 	o->watched[SOURCE_API_SERVER].query = "fieldSelector=metadata.name%3Dkubernetes";

@@ -52,7 +52,7 @@ struct operatord {
 	uv_timer_t decide; /* the next decision */
 	uint64_t decide_ms; /* that it is set to; UINT64_MAX: none */
 	uv_timer_t refresh; /* lists everything again */
-	uv_timer_t probe;   /* asks again which kind of nodes there is */
+	uv_timer_t probe;   /* asks again whether there are CiliumNodes */
 	unsigned attempts;
 	bool stopping, resigned;
 	bool was_leader; /* after the last change of the election */

@@ -5,6 +5,7 @@
 #include "common/metrics/metric_text.h"
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
+#include "operatord/world/fallback.h"
 #include "operatord/operatord.h"
 
 struct scraping {
@@ -16,7 +17,7 @@ struct scraping {
 
 static void put_nodes(const struct scraping *to)
 {
-	for (const struct config *c = to->o->world.configs; c; c = c->hh.next) {
+	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world) {
 		const struct tally *t = &c->tally;
 
 		metric_put(to->out, to->metric, VALUES(c->name, "selected"), (double)t->selected);
@@ -30,20 +31,20 @@ static void put_nodes(const struct scraping *to)
 
 static void put_conflicting(const struct scraping *to)
 {
-	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
+	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
 		metric_put(to->out, to->metric, VALUES(c->name), c->contested != NULL);
 }
 
 static void put_stopped(const struct scraping *to)
 {
-	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
-		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || c->spec.invalid);
+	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
+		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || config_is_stopped(c));
 }
 
 /* Reads the stored status, so that all replicas agree with each other and with kubectl. */
 static void put_rollout(const struct scraping *to)
 {
-	for (const struct config *c = to->o->world.configs; c; c = c->hh.next) {
+	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world) {
 		const char *reason = text_at(find_condition(c->status, CONDITION_ROLLOUT), "reason");
 
 		if (*reason)
@@ -53,7 +54,7 @@ static void put_rollout(const struct scraping *to)
 
 static void put_fields_hidden(const struct scraping *to)
 {
-	for (const struct config *c = to->o->world.configs; c; c = c->hh.next)
+	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
 		metric_put(to->out, to->metric, VALUES(c->name), c->hidden || c->unstorable);
 }
 
@@ -79,7 +80,7 @@ static void put_supply(const struct scraping *to, const struct config *c, const 
 
 static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s), bool once_per_range)
 {
-	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = c->hh.next)
+	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = skip_fallbacks(c->hh.next))
 		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
 			put_supply(to, c, s, value, once_per_range);
 }
@@ -180,7 +181,7 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Whether a ClusterConfig applies to no node, because an older one has one of its nodes."},
 			.put = put_conflicting},
 		{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
-			 "Whether no further node gets a changed ClusterConfig, because one does not run it."},
+			 "Whether no further node gets a changed ClusterConfig, because it has a mistake or a node does not run it."},
 			.put = put_stopped},
 		{{"netclaim_operator_rollout", METRIC_GAUGE, {"config", "reason"},
 			 "The reason of a ClusterConfig's condition RolledOut; always 1."},
@@ -230,7 +231,7 @@ void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 	json_auto_t *networks = json_object();
 	struct scraping to = {.o = ctx, .out = out, .networks = networks};
 
-	for (const struct config *c = to.o->world.configs; c && world_is_synced(&to.o->world); c = c->hh.next)
+	for (const struct config *c = to.o->world.configs; c && world_is_synced(&to.o->world); c = skip_fallbacks(c->hh.next))
 		(void)json_object_set_new(networks, c->name, network_status_list(&to.o->world, c));
 	put_rows(&to, process);
 }

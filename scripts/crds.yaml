@@ -104,7 +104,8 @@ definitions:
             with those of another node, and is absent otherwise. PodsHaveAddresses is False while a pod waits for an
             address from ranges that the operator divides, and is absent if there are no such ranges. PoolsHaveDevices is
             False while a pool takes no device, and is absent otherwise. NetworksOffered is False while a network has no
-            device on this node, and is absent without networks.
+            device on this node, and is absent without networks. Stalled is True while the configuration is invalid or has taken a
+            network from the node, and is absent otherwise.
           type: array
           x-kubernetes-list-type: map
           x-kubernetes-list-map-keys: [type]
@@ -135,6 +136,14 @@ definitions:
                   By this list netclaim notices that another definition hides them.
                 type: object
                 additionalProperties: {type: boolean}
+              lastGood:
+                description: >-
+                  Only in the condition Accepted of a NodeConfig: the last spec that the node has accepted. The node runs it, also
+                  after a reboot, while the present spec is invalid.
+                type: object
+                properties: &saved
+                  generation: {description: The metadata.generation of that spec., type: integer, format: int64}
+                  specJSON: {description: "That spec, as JSON.", type: string}
               waiting:
                 description: "Only in the condition PodsHaveAddresses: the number of waiting claims, by address pool."
                 type: object
@@ -245,8 +254,9 @@ definitions:
     status:
       description: State of the configuration; written by the operator.
       type: object
+      default: {observedGeneration: -1} # kstatus calls an object without a status healthy
       properties:
-        observedGeneration: {description: The metadata.generation that the status is about., type: integer, format: int64}
+        observedGeneration: {description: "The metadata.generation that the status is about; -1 until an operator has seen the object.", type: integer, format: int64}
         nodes:
           description: Numbers of nodes.
           type: object
@@ -258,6 +268,18 @@ definitions:
             lacking: *lacking
             refused: *refused
             notReady: {description: Selected nodes that are not Ready; absent if there never were any., type: integer}
+        lastGood:
+          description: The last spec.spec whose rollout was complete. Nodes run it while a later rollout is stopped.
+          type: object
+          properties: *saved
+        stopped:
+          description: The node that has stopped the rollout. The operator remembers it here, also while that node is off.
+          type: object
+          properties:
+            node: {description: Name of the node., type: string}
+            message: {description: What the node has reported., type: string}
+            attempt: {description: A hash of the spec and of the annotation netclaim-retry., type: string}
+            variant: {description: A hash of the part of the spec that the node's labels select., type: string}
         podsLeftByMultus:
           description: >-
             The pods of the cluster that have Multus's annotation but no claim for it, so that a new sandbox would lack their networks.
@@ -317,4 +339,6 @@ definitions:
             still busy with it; else its reason is InProgress, Stopped, Conflict, InvalidNodeSelector, FieldsHidden or
             AddressesNotDivided, and its message names the node or the mistake. AddressesExhausted has status True while
             an address pool has no address left for a node that needs one, or no unused address at all; it is absent if
-            there are no ranges to divide.
+            there are no ranges to divide. Ready, Stalled and Reconciling are for Flux and Helm. Stalled is True while the rollout
+            cannot go on without an administrator, and Reconciling while a change is on its way to nodes that are Ready; otherwise
+            they are absent, and Ready is True.

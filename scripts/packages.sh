@@ -25,7 +25,7 @@ site=(mandoc python3-markdown scdoc)
 integration=(ccache "${test_libraries[@]}" jq strace mandoc python3-pytest python3-pytest-xdist python3-jsonschema curl python3-h2
 	nghttp2-server systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base
 	apparmor python3-markdown original-awk time)
-tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv)
+tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv lua5.1)
 # what release 0.1.0 needs besides, which tests/compat builds
 tests+=(libsmartcols-dev)
 

@@ -89,7 +89,7 @@ BENCH := $(addprefix $(O)/tests/bench/,api bare division dmgr-standin kubelet pl
 $(O)/tests/bench/dmgr-standin: $(O)/obj/tests/bench/standin.o $(O)/dmgr-dummy.a
 $(addprefix $(O)/tests/bench/,api bare kubelet runtime): $(O)/tests/bench/%: \
 	$(O)/obj/tests/bench/%.o $(O)/obj/tests/bench/lines.o $(O)/obj/tests/bench/wire.o
-$(addprefix $(O)/tests/bench/,division plan): $(O)/tests/bench/%: $(O)/obj/tests/bench/%.o $(O)/operatord.a $(call parts,operatord)
+$(addprefix $(O)/tests/bench/,division plan): $(O)/tests/bench/%: $(O)/obj/tests/bench/%.o $(O)/operatord.a $(call parts,operatord) $(call shared,operatord)
 $(O)/tests/bench/dmgr-standin: LDFLAGS += $(call wrap,nl_link_move nl_link_move_up)
 benches: $(BENCH)
 $(BENCH): $(COMMON)

@@ -79,7 +79,7 @@ FETCHED = {
     "vm": [TESTS / "vm/vmtest.sh"],
     "programs": [TESTS / "integration/programs/fetch.sh"],
     "kubernetes": [servers.__file__, "build", NEWEST],
-    "clients": [TESTS / "cluster/clients.py", "dns"],
+    "clients": [TESTS / "cluster/clients.py", "dns", "kstatus"],
     "go-programs": [TESTS / "cluster/clients.py", "caller", "networks", "reader"],
 }
 

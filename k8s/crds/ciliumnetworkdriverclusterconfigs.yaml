@@ -77,9 +77,12 @@ spec:
           status:
             description: State of the configuration; written by the operator.
             type: object
+            default:
+              observedGeneration: -1
             properties:
               observedGeneration:
-                description: The metadata.generation that the status is about.
+                description: The metadata.generation that the status is about; -1 until an operator has seen the
+                  object.
                 type: integer
                 format: int64
               nodes:
@@ -107,6 +110,35 @@ spec:
                   notReady:
                     description: Selected nodes that are not Ready; absent if there never were any.
                     type: integer
+              lastGood:
+                description: The last spec.spec whose rollout was complete. Nodes run it while a later rollout is
+                  stopped.
+                type: object
+                properties:
+                  generation:
+                    description: The metadata.generation of that spec.
+                    type: integer
+                    format: int64
+                  specJSON:
+                    description: That spec, as JSON.
+                    type: string
+              stopped:
+                description: The node that has stopped the rollout. The operator remembers it here, also while that
+                  node is off.
+                type: object
+                properties:
+                  node:
+                    description: Name of the node.
+                    type: string
+                  message:
+                    description: What the node has reported.
+                    type: string
+                  attempt:
+                    description: A hash of the spec and of the annotation netclaim-retry.
+                    type: string
+                  variant:
+                    description: A hash of the part of the spec that the node's labels select.
+                    type: string
               podsLeftByMultus:
                 description: The pods of the cluster that have Multus's annotation but no claim for it, so that
                   a new sandbox would lack their networks. Absent if there are none, or while Multus is in use.
@@ -200,7 +232,10 @@ spec:
                   the configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
                   InvalidNodeSelector, FieldsHidden or AddressesNotDivided, and its message names the node or the
                   mistake. AddressesExhausted has status True while an address pool has no address left for a node
-                  that needs one, or no unused address at all; it is absent if there are no ranges to divide.
+                  that needs one, or no unused address at all; it is absent if there are no ranges to divide. Ready,
+                  Stalled and Reconciling are for Flux and Helm. Stalled is True while the rollout cannot go on
+                  without an administrator, and Reconciling while a change is on its way to nodes that are Ready;
+                  otherwise they are absent, and Ready is True.
                 type: array
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -254,6 +289,18 @@ spec:
                       type: object
                       additionalProperties:
                         type: boolean
+                    lastGood:
+                      description: 'Only in the condition Accepted of a NodeConfig: the last spec that the node
+                        has accepted. The node runs it, also after a reboot, while the present spec is invalid.'
+                      type: object
+                      properties:
+                        generation:
+                          description: The metadata.generation of that spec.
+                          type: integer
+                          format: int64
+                        specJSON:
+                          description: That spec, as JSON.
+                          type: string
                     waiting:
                       description: 'Only in the condition PodsHaveAddresses: the number of waiting claims, by address
                         pool.'
@@ -372,7 +419,7 @@ spec:
                           maximum: 65536
                         conflictDetection:
                           description: Whether netclaim asks other hosts for an address before a pod gets it. By
-                            default it asks for addresses from DHCP, and for addresses in a subnet of the node.
+                            default it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
                           type: boolean
                         dhcp:
                           description: 'Instead of `ranges`: addresses come from a DHCP server in the device''s
@@ -938,7 +985,7 @@ spec:
                           type: boolean
                         conflictDetection:
                           description: Whether netclaim asks other hosts for an address before a pod gets it. By
-                            default it asks for addresses from DHCP, and for addresses in a subnet of the node.
+                            default it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
                           type: boolean
                         count:
                           description: The number of devices on a node, by default 64. For `sriov` and `infiniband`

@@ -79,7 +79,8 @@ spec:
                   PodsHaveAddresses is False while a pod waits for an address from ranges that the operator divides,
                   and is absent if there are no such ranges. PoolsHaveDevices is False while a pool takes no device,
                   and is absent otherwise. NetworksOffered is False while a network has no device on this node,
-                  and is absent without networks.
+                  and is absent without networks. Stalled is True while the configuration is invalid or has taken
+                  a network from the node, and is absent otherwise.
                 type: array
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -133,6 +134,18 @@ spec:
                       type: object
                       additionalProperties:
                         type: boolean
+                    lastGood:
+                      description: 'Only in the condition Accepted of a NodeConfig: the last spec that the node
+                        has accepted. The node runs it, also after a reboot, while the present spec is invalid.'
+                      type: object
+                      properties:
+                        generation:
+                          description: The metadata.generation of that spec.
+                          type: integer
+                          format: int64
+                        specJSON:
+                          description: That spec, as JSON.
+                          type: string
                     waiting:
                       description: 'Only in the condition PodsHaveAddresses: the number of waiting claims, by address
                         pool.'
@@ -204,7 +217,7 @@ spec:
                       maximum: 65536
                     conflictDetection:
                       description: Whether netclaim asks other hosts for an address before a pod gets it. By default
-                        it asks for addresses from DHCP, and for addresses in a subnet of the node.
+                        it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
                       type: boolean
                     dhcp:
                       description: 'Instead of `ranges`: addresses come from a DHCP server in the device''s network.
@@ -763,7 +776,7 @@ spec:
                       type: boolean
                     conflictDetection:
                       description: Whether netclaim asks other hosts for an address before a pod gets it. By default
-                        it asks for addresses from DHCP, and for addresses in a subnet of the node.
+                        it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
                       type: boolean
                     count:
                       description: The number of devices on a node, by default 64. For `sriov` and `infiniband`

@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: netclaim-operator
 rules:
-  # nodes and their labels: CiliumNodes, or without Cilium the Nodes of Kubernetes, which also say whether a node is Ready
+  # the Nodes with their labels and state, and the further labels of CiliumNodes
   - apiGroups:
       - cilium.io
     resources:

@@ -139,13 +139,14 @@ static void retire_unwanted(struct row *row)
 }
 
 /* In a graceful shutdown the kubelet first sets Ready to False, then ends the pods, and netclaim's pod last. The whole part
- * is retired then, so an address is free as soon as the node reports that its pod has ended. A node that only stops
- * answering keeps its part. */
+ * is retired then, so an address is free as soon as the node reports that its pod has ended. The same holds for a node that is
+ * drained: once it is deleted, it can confirm nothing. A node that only stops answering keeps its part. */
 static void retire_if_stopping(struct row *row)
 {
 	cleanup_ip_set struct ip_set part = {0};
 
-	if (!row->is_stopping || !row->owner || !row->status.reports_wants)
+	if (!(row->is_stopping || is_emptying(row)) || !row->owner ||
+		!row->status.reports_wants)
 		return;
 	ip_set_add(&part, &row->draft.part);
 	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,

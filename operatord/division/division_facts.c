@@ -75,7 +75,7 @@ struct division_facts division_facts_of(const struct world *w, const struct row 
 	struct facts standing = {0}, f = {0};
 
 	ADD_NUMBERS(&standing, row->is_node, row->is_down, row->is_stopping, row->is_off,
-		row->is_kept);
+		row->is_kept, is_emptying(row));
 	add_outside_part(&f, w, row);
 	add_supplies(&standing, &f, row);
 	if (ip_set_count_common(scarce, &row->draft.part) > 0 ||

@@ -94,10 +94,16 @@ bool lacks_network(const struct row *row, const struct supply *supply)
 	       !json_object_get(row->status.waiting, supply->pool);
 }
 
+bool is_emptying(const struct row *row)
+{
+	return row->is_leaving && !row->is_down && row->status.reports_wants &&
+	       row->status.wants.n == 0;
+}
+
 bool draws_from(const struct row *row, const struct supply *supply)
 {
 	return variant_has_supply(row->variant, supply) && !lacks_network(row, supply) &&
-	       (!row->is_down || supply->per_node);
+	       (!(row->is_down || is_emptying(row)) || supply->per_node);
 }
 
 /* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it

@@ -22,6 +22,8 @@ const struct supply *other_family(const struct node_spec *spec, const struct sup
 uint64_t pods_waiting(const struct row *row, const struct supply *supply);
 /* Whether the node reports that it cannot offer the supply's network. */
 bool lacks_network(const struct row *row, const struct supply *supply);
+/* Whether the node may be removed soon, and so keeps no unused address. It gets addresses while a pod waits, as that of a DaemonSet may. */
+bool is_emptying(const struct row *row);
 /* Whether the node gets addresses of this supply of its owner. */
 bool draws_from(const struct row *row, const struct supply *supply);
 /* The most spans that the node's part of the supply can have. */

@@ -33,7 +33,7 @@ static const char *why_not_offered(const struct row *row, const char *network)
 		return row_absence(row);
 	if (state)
 		return json_string_value(state);
-	if (!row->has_spec && !row_is_current(row))
+	if (row->owner->origin || (!row->has_spec && !row_is_current(row)))
 		return "waits for the rollout";
 	return report_is_success(row->report) && row->report != REPORT_LACKS_NETWORK ? NULL
 	       : row->message ? row->message
@@ -64,9 +64,12 @@ static json_int_t count_waiting(
 
 static void count_node(struct census *n, const struct row *row, size_t entry_index)
 {
-	const struct network_entry *entry = &row->owner->spec.entries[entry_index];
+	struct node_spec *spec = &(row->owner->origin ? row->owner->origin : row->owner)->spec;
+	const struct network_entry *entry = &spec->entries[entry_index];
+	const struct variant *variant =
+		row->owner->origin ? node_spec_variant(spec, &row->labels) : row->variant;
 
-	if (!row->variant->has_entry[entry_index]) {
+	if (!variant->has_entry[entry_index]) {
 		if (network_entry_selects(entry, &row->labels))
 			n->ambiguous = row_first_by_name(n->ambiguous, row);
 		return;
@@ -209,9 +212,13 @@ static json_t *network_status(const struct world *w, const struct config *c, siz
 	for (size_t i = first; i < c->spec.n_entries; i++) {
 		if (c->spec.entries[i].first != first)
 			continue;
-		add_ranges(&n, &c->spec, &c->spec.entries[i]);
-		for (const struct row *row = c->rows; row; row = row->next_of_owner)
-			count_node(&n, row, i);
+		if (c->rows || !c->fallback)
+			add_ranges(&n, &c->spec, &c->spec.entries[i]);
+		if (c->fallback)
+			add_ranges(&n, &c->fallback->spec, &c->spec.entries[i]);
+		for (const struct config *side = c; side; side = side->fallback)
+			for (const struct row *row = side->rows; row; row = row->next_of_owner)
+				count_node(&n, row, i);
 	}
 	count_nodes_that_are_off(&n, w, c, first);
 	addresses = encode_addresses(w, &n);

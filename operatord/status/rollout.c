@@ -3,6 +3,9 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
+#include "operatord/world/fallback.h"
+
 int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *err)
 {
 	const size_t len = strlen(text);
@@ -43,14 +46,30 @@ static void count_busy(const struct row *row, struct config *c)
 	c->awaited = row_first_by_name(c->awaited, row);
 }
 
-static void count_report(struct pass *p, const struct row *row, struct config *c)
+/* A node that is only slow may need the reboot, as for a new driverName, so it is not set back while it is off. */
+static void count_obstacle(struct pass *p, struct row *row, struct config *c)
+{
+	const bool has_rebooted = row->boot_id && row->changed_in_boot != services_hash(row->boot_id);
+
+	if (!c->obstacle || row->report != REPORT_PENDING)
+		c->obstacle = row;
+	if (c->fallback && (row->is_down || has_rebooted)) {
+		row->is_set_back = true;
+		p->next = p->now;
+	}
+}
+
+static void count_report(struct pass *p, struct row *row, struct config *c)
 {
 	c->tally.applied += row->report == REPORT_APPLIED;
 	c->tally.working += report_is_success(row->report);
 	c->tally.silent += row->report == REPORT_NONE;
 	c->tally.refused += row->report == REPORT_REFUSED;
-	if (row->is_down)
+	if (row->is_down) {
+		if ((row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK) && !config_is_proven(c))
+			count_obstacle(p, row, c);
 		return;
+	}
 	switch (row->report) {
 	case REPORT_APPLIED:
 	case REPORT_NO_ADDRESSES:
@@ -58,8 +77,8 @@ static void count_report(struct pass *p, const struct row *row, struct config *c
 	case REPORT_LACKS_AS_BEFORE: c->degraded = row_first_by_name(c->degraded, row); break;
 	case REPORT_PENDING:
 		count_busy(row, c);
-		if (!c->obstacle && has_come(p, row->since_ms + p->limits->deadline_ms))
-			c->obstacle = row;
+		if (has_come(p, row->since_ms + p->limits->deadline_ms))
+			count_obstacle(p, row, c);
 		break;
 	case REPORT_NONE:
 		if (!has_come(p, row->since_ms + p->limits->silence_ms))
@@ -68,14 +87,14 @@ static void count_report(struct pass *p, const struct row *row, struct config *c
 	case REPORT_LOST_NETWORK:
 	case REPORT_REFUSED:
 		count_busy(row, c);
-		c->obstacle = row;
+		count_obstacle(p, row, c);
 		break;
 	}
 }
 
 static void count(struct pass *p, struct row *row)
 {
-	struct config *c = row->owner;
+	struct config *c = row_cluster_config(row);
 
 	row->is_unstorable &= c && !row_is_current(row);
 	if (!c)
@@ -84,7 +103,10 @@ static void count(struct pass *p, struct row *row)
 		c->unstorable = row_first_by_name(c->unstorable, row);
 	c->tally.selected++;
 	c->tally.down += row->is_down;
-	if (row->has_spec || row_is_current(row)) {
+	if (row->owner != c) {
+		row->held = 0;
+		c->tally.down_behind += row->is_down;
+	} else if (row->has_spec || row_is_current(row)) {
 		row->held = row->variant->hash;
 		c->tally.updated++;
 		count_report(p, row, c);
@@ -93,6 +115,55 @@ static void count(struct pass *p, struct row *row)
 	} else if (row->exists && is_written(row) && row->write.step != STEP_ADDRESSES) {
 		count_busy(row, c);
 	}
+}
+
+/* --- what is remembered ------------------------------------------------------------------- */
+
+char *describe_node(const struct row *row, const char *state, bool is_overdue)
+{
+	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
+
+	if (!cause && row->status.is_stale && is_overdue)
+		cause = "it has not reported yet; check that netclaim runs there";
+	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
+}
+
+char *describe_obstacle(const struct row *row)
+{
+	if (row->report == REPORT_LOST_NETWORK)
+		return describe_node(row, "has lost a network by this change", false);
+	if (row->report == REPORT_REFUSED)
+		return describe_node(row, "refuses the configuration", false);
+	return describe_node(row, "does not run the configuration in time", true);
+}
+
+static bool runs_spec_of(const struct row *row, const struct config *c)
+{
+	return row->owner == c && (row->has_spec || row_is_current(row)) &&
+	       (report_is_success(row->report) || (row->report == REPORT_LACKS_AS_BEFORE && !row->status.is_stale));
+}
+
+/* Trouble after a complete rollout is that of a node and not of the spec, so it is not remembered. */
+static void remember_outcome(struct pass *p, struct config *c)
+{
+	const struct row *stopper = HASH_GET(p->world->rows, text_at(c->stopped, "node"));
+	const struct tally *t = &c->tally;
+
+	if (c->hidden || config_is_proven(c))
+		return;
+	if (stopper && (runs_spec_of(stopper, c) || stop_is_obsolete(c, stopper))) {
+		json_decref(take_ptr(c->stopped));
+		p->next = p->now;
+	}
+	if (c->obstacle && !c->stopped) {
+		cleanup_free char *message = describe_obstacle(c->obstacle);
+
+		config_stop(c, c->obstacle, message);
+		p->next = p->now;
+	}
+	if (!config_is_stopped(c) && t->updated + t->down_behind == t->selected && t->busy == 0 &&
+		(t->working > 0 || (c->degraded && runs_spec_of(c->degraded, c))))
+		config_set_proven(c);
 }
 
 /* --- deciding ----------------------------------------------------------------------------- */
@@ -114,9 +185,9 @@ static bool may_change(const struct pass *p, const struct row *row)
 {
 	struct config *c = row->owner;
 
-	if (row->held == row->variant->hash)
+	if (c->origin || row->held == row->variant->hash)
 		return true;
-	if (c->spec.invalid)
+	if (config_is_stopped(c))
 		return false;
 	if (row->is_down)
 		return !c->obstacle && is_tried(&c->tally);
@@ -147,6 +218,12 @@ static void keep_turn(const struct pass *p, const struct row *row)
 		(void)may_change(p, row);
 }
 
+/* The rollout has stopped in this very pass. */
+static bool awaits_fallback(const struct config *c)
+{
+	return c->stopped && c->last_good && !c->fallback;
+}
+
 static enum step decide(struct pass *p, const struct row *row)
 {
 	if (row_waits_for_ledger(p->world, row) || is_written(row) || !has_come(p, row->write.not_before_ms)) {
@@ -156,13 +233,12 @@ static enum step decide(struct pass *p, const struct row *row)
 	if (!row->owner)
 		return decide_without_owner(row);
 	/* The CRD lacks a field. Only one NodeConfig is tried again; any other write could erase the field. */
-	if (row->owner->unstorable && row->owner->unstorable != row)
+	if (row_cluster_config(row)->unstorable && row_cluster_config(row)->unstorable != row)
 		return STEP_NONE;
 	if (!row->exists)
-		return STEP_CREATE;
+		return row->variant->mistake || awaits_fallback(row->owner) ? STEP_NONE : STEP_CREATE;
 	if (row_is_current(row) || (!row->is_unstorable && !may_change(p, row)))
-		return row_needs_part(row) || row->lacks_services || !str_equal(row->shortages, row->wanted_shortages)
-			? STEP_ADDRESSES : STEP_NONE;
+		return row_needs_part(row) || row_lacks_annotation(row) ? STEP_ADDRESSES : STEP_NONE;
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;
 }
 
@@ -183,6 +259,8 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 	}
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		count(&p, row);
+	FOR_EACH_CLUSTER_CONFIG (c, w)
+		remember_outcome(&p, c);
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		if (has_trouble(row))
 			row->step = decide(&p, row);

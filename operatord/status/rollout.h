@@ -13,10 +13,14 @@
  *
  * A node is busy from the change of its NodeConfig until it reports that the change broke nothing:
  * see enum report. One that refuses it, loses a network, or stays busy for too long, is an obstacle:
- * then no other node gets the spec, until that node has it or the spec changes. A node that has never
- * reported anything is busy for a while, and then no longer in the way.
+ * then no other node gets the spec, until that node runs it or the spec changes. That also holds while the node
+ * is off or deleted (fallback.h). A node that has never reported anything is busy for a while, and then no
+ * longer in the way. A spec with a mistake goes to no node.
  *
- * A node that is not Ready is neither busy nor an obstacle. It gets the spec when another node runs it,
+ * An obstacle keeps the new spec, so that it can still show that the spec works. Its running pods are
+ * not affected. After a reboot they would be, so the node is then set back to the last good spec.
+ *
+ * A node that is not Ready is not busy. It gets the spec when another node runs it,
  * so that nodes which come back together do not all begin with one that no node has tried.
  */
 
@@ -37,3 +41,8 @@ int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now);
 /* Whether all of its nodes have the spec, and none is busy or degraded. */
 bool rollout_is_complete(const struct config *c);
+/* The node, its state and the cause; the caller frees it. is_overdue: a healthy node would have reported by now,
+ * because a deadline has passed, or because the node was already silent before this rollout. */
+char *describe_node(const struct row *row, const char *state, bool is_overdue);
+/* The same for an obstacle. */
+char *describe_obstacle(const struct row *row);

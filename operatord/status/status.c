@@ -5,6 +5,7 @@
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
 #include "operatord/status/rollout.h"
+#include "operatord/world/fallback.h"
 
 #define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
 
@@ -51,17 +52,6 @@ static void set_condition(
 	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
 }
 
-/* The node, its state and the cause; the caller frees it. is_overdue: a healthy node would have reported by now,
- * because a deadline has passed, or because the node was already silent before this rollout. */
-static char *describe_node(const struct row *row, const char *state, bool is_overdue)
-{
-	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
-
-	if (!cause && row->status.is_stale && is_overdue)
-		cause = "it has not reported yet; check that netclaim runs there";
-	return xasprintf("node %s %s%s%s", row->name, state, cause ? ": " : "", cause ? cause : "");
-}
-
 /* A node that has not reported on this change may be unreachable, so the text does not say that it is applying the change. */
 static char *awaited_text(const struct row *row)
 {
@@ -73,13 +63,23 @@ static char *awaited_text(const struct row *row)
 		row->is_silent);
 }
 
-static char *obstacle_text(const struct row *row)
+static char *stop_text(const struct config *c)
 {
-	if (row->report == REPORT_LOST_NETWORK)
-		return describe_node(row, "has lost a network by this change", false);
-	if (row->report == REPORT_REFUSED)
-		return describe_node(row, "refuses the configuration", false);
-	return describe_node(row, "does not run the configuration in time", true);
+	const struct row *obstacle = c->obstacle;
+	cleanup_free char *cause = obstacle ? describe_obstacle(obstacle) : xstrdup(text_at(c->stopped, "message"));
+	struct buf text = BUF_INIT;
+
+	if (c->mistake)
+		buf_printf(&text, "the configuration has a mistake, so no node gets it: %s", c->mistake);
+	else
+		buf_puts(&text, cause);
+	if (c->fallback)
+		buf_printf(&text, ". The last good configuration, generation %lld, stays in force on %zu of %zu node%s",
+			(long long)json_integer_value(json_object_get(c->last_good, "generation")),
+			c->tally.selected - c->tally.updated, c->tally.selected, plural(c->tally.selected));
+	if (!c->mistake && (!obstacle || obstacle->is_down))
+		buf_printf(&text, ". To try the same spec again: kubectl annotate --overwrite ndcc %s " ANNOTATION_RETRY "=$(date +%%s)", c->name);
+	return buf_take(&text);
 }
 
 char *status_explain_unstorable(const struct config *c)
@@ -106,9 +106,9 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 	} else if (ledger_problem && c->spec.n_supplies > 0) {
 		wanted.reason = "AddressesNotDivided";
 		*ret_text = xstrdup(ledger_problem);
-	} else if (c->obstacle) {
+	} else if (c->obstacle || config_is_stopped(c)) {
 		wanted.reason = "Stopped";
-		*ret_text = obstacle_text(c->obstacle);
+		*ret_text = stop_text(c);
 	} else if (!rollout_is_complete(c)) {
 		wanted.reason = "InProgress";
 		if (c->awaited)
@@ -154,6 +154,29 @@ static struct wanted exhausted_condition(const struct config *c, struct buf *tex
 	return (struct wanted){CONDITION_EXHAUSTED, c->spec.n_supplies > 0 ? "False" : NULL, "EnoughAddresses", ""};
 }
 
+/* kstatus reads these conditions. Once a spec has been rolled out, a node that restarts or joins does not make it unready. */
+static void set_standard_conditions(json_t *conditions, const struct config *c, const struct wanted *rollout, int64_t wall_now_ms)
+{
+	const bool is_moving = str_equal(rollout->reason, "InProgress"), is_undivided = str_equal(rollout->reason, "AddressesNotDivided");
+	const bool is_stalled = str_equal(rollout->status, "False") && !is_moving && !is_undivided;
+	const bool is_reconciling = is_undivided ||
+		(is_moving && !config_is_proven(c) && (c->tally.busy > 0 || c->tally.updated + c->tally.down_behind < c->tally.selected));
+	const struct wanted all[] = {
+		is_stalled || is_reconciling ? (struct wanted){"Ready", "False", rollout->reason, rollout->message}
+					     : (struct wanted){"Ready", "True", "Complete", ""},
+		{CONDITION_STALLED, is_stalled ? "True" : NULL, rollout->reason, rollout->message},
+		{CONDITION_RECONCILING, is_reconciling ? "True" : NULL, rollout->reason, rollout->message},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
+		set_condition(conditions, &all[i], c->generation, wall_now_ms);
+}
+
+static void set_or_delete(json_t *object, const char *name, json_t *value)
+{
+	(void)(value ? json_object_set(object, name, value) : json_object_del(object, name));
+}
+
 bool status_has_rollout(const struct world *w, const struct config *c)
 {
 	const json_t *present = find_condition(c->status, CONDITION_ROLLOUT);
@@ -182,8 +205,11 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 	set_condition(conditions, &conflict, c->generation, wall_now_ms);
 	set_condition(conditions, &rollout, c->generation, wall_now_ms);
 	own = json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT));
-	(void)(c->fields ? json_object_set(own, CONDITION_FIELDS, c->fields) : json_object_del(own, CONDITION_FIELDS));
+	set_or_delete(own, CONDITION_FIELDS, c->fields);
 	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
+	set_standard_conditions(conditions, c, &rollout, wall_now_ms);
+	set_or_delete(status, STATUS_LAST_GOOD, strlen(text_at(c->last_good, SAVED_SPEC)) <= MAX_SAVED_SPEC ? c->last_good : NULL);
+	set_or_delete(status, STATUS_STOPPED, c->stopped);
 	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	(void)json_object_set_new(status, "nodes",
 		json_pack("{sI sI sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",

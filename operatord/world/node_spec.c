@@ -12,6 +12,9 @@
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "operatord/world/services.h"
+
+#define MAX_ANNOTATION (64u << 10) /* bytes; all annotations of an object have 256 KiB */
 
 /* --- networks and supplies ---------------------------------------------------------------- */
 
@@ -96,6 +99,8 @@ static void free_variants(struct node_spec *s)
 		free(v->has_entry);
 		free(v->has_supply);
 		free(v->text);
+		free(v->annotation);
+		free(v->mistake);
 		json_decref(v->tree);
 		ip_set_fini(&v->ranges);
 		free(v);
@@ -152,6 +157,35 @@ static bool needs_supply(
 			       json_object_get(given, "addressPools"), "name", entry->name));
 }
 
+static char *annotate_ranges(const struct variant *v)
+{
+	json_auto_t *pools = json_object();
+	cleanup_free char *text = NULL;
+	char span[IP_SPAN_TEXT_SIZE];
+
+	ARRAY_FOR_EACH (const struct supply, supply, v->spec->supplies, v->spec->n_supplies) {
+		if (!variant_has_supply(v, supply))
+			continue;
+		if (!json_object_get(pools, supply->pool))
+			(void)json_object_set_new(pools, supply->pool, json_array());
+		LIST_FOR_EACH (const struct ip_span, each, &supply->ranges)
+			(void)json_array_append_new(json_object_get(pools, supply->pool),
+				json_string(ip_span_format(each, span)));
+	}
+	text = json_canonical(pools);
+	return v->tree && strlen(text) <= MAX_ANNOTATION ? take_ptr(text) : NULL;
+}
+
+/* The message is about the spec as the user wrote it. But a node checks the divided form, so a spec passes if that is valid. */
+static char *find_mistake(const struct variant *v, const json_t *given)
+{
+	cleanup_free char *mistake = v->spec->check ? v->spec->check(given) : NULL;
+	json_auto_t *divided = mistake ? variant_render(v, &v->ranges) : NULL;
+	cleanup_free char *of_divided = divided ? v->spec->check(divided) : NULL;
+
+	return of_divided ? take_ptr(mistake) : NULL;
+}
+
 /* Takes has_entry. */
 static struct variant *variant_new(const struct node_spec *s, bool *has_entry)
 {
@@ -170,6 +204,9 @@ static struct variant *variant_new(const struct node_spec *s, bool *has_entry)
 		if (!v->tree)
 			v->tree = spec_with_address_pools(given);
 	}
+	v->annotation = annotate_ranges(v);
+	v->annotation_hash = services_hash(v->annotation);
+	v->mistake = find_mistake(v, given);
 	return v;
 }
 

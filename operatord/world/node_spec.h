@@ -48,8 +48,14 @@ struct variant {
 	char *text;                   /* JSON, with the whole ranges */
 	uint64_t hash;                /* of text */
 	json_t *tree; /* with an address pool for each supply; NULL if it has no supply */
-	struct ip_set ranges; /* of its supplies */
+	struct ip_set ranges;     /* of its supplies */
+	char *annotation;         /* ANNOTATION_RANGES; NULL if it has no supply */
+	uint64_t annotation_hash; /* services_hash() of that */
+	char *mistake;            /* why every node would refuse it, or NULL */
 };
+
+/* Returns why a node would refuse this spec, which the caller frees, or NULL. */
+typedef char *spec_check_fn(const json_t *spec);
 
 struct node_spec {
 	char *text;    /* JSON */
@@ -64,6 +70,7 @@ struct node_spec {
 	struct ip_set fixed;    /* the addresses of the supplies with is_fixed */
 	bool has_spaces;        /* a supply has an address space of its own */
 	bool nodes_via_eth0;
+	spec_check_fn *check; /* NULL: no variant has a mistake */
 	struct variant *variants;
 };
 

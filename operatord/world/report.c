@@ -52,14 +52,6 @@ static const json_t *networks_of(const json_t *status)
 
 /* --- the report --------------------------------------------------------------------------- */
 
-static const json_t *find_lost_network(const json_t *status)
-{
-	JSON_FOR_EACH (network, networks_of(status))
-		if (*text_at(network, "problem") && *text_at(network, "offeredWith"))
-			return network;
-	return NULL;
-}
-
 /* Release 0.5.0 says "address pool lan" for "network lan". */
 static const char *without_noun(const char *lack)
 {
@@ -121,18 +113,6 @@ static enum report judge_applied(const json_t *object, const char *before)
 	return REPORT_PENDING;
 }
 
-/* A node whose daemons restart, as during an update, offers no network for a moment. */
-static bool waits_for_daemon(const json_t *status)
-{
-	const json_t *applied = find_condition(status, "Applied"),
-		     *lacks = json_object_get(applied, CONDITION_LACKS);
-
-	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) ||
-	       json_find_by(lacks, "code", LACK_NOT_CONNECTED) ||
-	       json_find_by(lacks, "code", LACK_NOT_REGISTERED) ||
-	       json_find_by(lacks, "code", LACK_NO_INVENTORY);
-}
-
 static enum report judge_object(const json_t *object)
 {
 	const json_t *status = json_object_get(object, "status");
@@ -147,15 +127,15 @@ static enum report judge_object(const json_t *object)
 			       : REPORT_PENDING;
 	if (!has_status(accepted, "True"))
 		return has_status(accepted, "False") ? REPORT_REFUSED : REPORT_PENDING;
-	if (find_lost_network(status))
-		return waits_for_daemon(status) ? REPORT_PENDING : REPORT_LOST_NETWORK;
+	if (status_lost_network(status))
+		return status_waits_for_daemon(status) ? REPORT_PENDING : REPORT_LOST_NETWORK;
 	return judge_applied(object, before);
 }
 
 static char *cause_of(const json_t *object, enum report report)
 {
 	const json_t *status = json_object_get(object, "status"),
-		     *lost = find_lost_network(status);
+		     *lost = status_lost_network(status);
 	const json_t *condition =
 		find_condition(status, report == REPORT_REFUSED ? "Accepted" : "Applied");
 	cleanup_free char *text = NULL;

@@ -14,10 +14,12 @@
 #include "common/kube/objects/network_addresses.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
+#include "operatord/world/fallback.h"
 
 #define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"
 /* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
 #define MAX_NODE_ADDRESSES 64
+#define MAX_BOOT_ID        64 /* bytes */
 
 /* --- JSON --------------------------------------------------------------------------------- */
 
@@ -33,7 +35,8 @@ uint64_t version_of(const json_t *object)
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
 JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
-	{ANNOTATION_LACKED_CODES, NULL}, {LEDGER_RELEASE, NULL});
+	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
+	{ANNOTATION_RETRY, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -41,13 +44,14 @@ JSON_MASK(managed_conditions_mask, {"f:conditions", NULL});
 JSON_MASK(managed_status_mask, {"f:status", &managed_conditions_mask});
 JSON_MASK(managed_fields_mask, {"fieldsV1", &managed_status_mask});
 JSON_MASK(cluster_metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
-	{"creationTimestamp", NULL}, {"managedFields", &managed_fields_mask});
+	{"creationTimestamp", NULL}, {"managedFields", &managed_fields_mask}, {"annotations", &annotations_mask});
 JSON_MASK(cluster_config_mask, {"metadata", &cluster_metadata_mask}, {"spec", NULL}, {"status", NULL});
 JSON_MASK(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
 JSON_MASK(address_mask, {"type", NULL}, {"address", NULL});
-JSON_MASK(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask});
-JSON_MASK(taints_mask, {"taints", NULL});
+JSON_MASK(boot_mask, {"bootID", NULL});
+JSON_MASK(node_status_mask, {"conditions", &condition_mask}, {"addresses", &address_mask}, {"nodeInfo", &boot_mask});
+JSON_MASK(taints_mask, {"taints", NULL}, {"unschedulable", NULL});
 JSON_MASK(node_mask, {"metadata", &node_metadata_mask}, {"spec", &taints_mask}, {"status", &node_status_mask});
 JSON_MASK(ledger_mask, {"metadata", &metadata_mask}, {"data", NULL});
 
@@ -63,7 +67,7 @@ const struct json_mask *world_mask(enum source source)
 		return cluster_hosts_mask;
 	if (source == SOURCE_CONFIGS)
 		return &cluster_config_mask;
-	return source == SOURCE_NODES || source == SOURCE_READINESS ? &node_mask : &config_mask;
+	return source == SOURCE_NODES || source == SOURCE_CILIUM_NODES ? &node_mask : &config_mask;
 }
 
 /* --- nodes -------------------------------------------------------------------------------- */
@@ -87,14 +91,27 @@ static void read_node_addresses(struct world *w, struct row *row, const json_t *
 	w->divided.is_current &= ip_set_equal(&before, &row->node_addresses);
 }
 
+/* The Cluster Autoscaler and Karpenter taint a node instead of cordoning it. */
+static bool is_leaving(const json_t *spec)
+{
+	const json_t *taints = json_object_get(spec, "taints");
+
+	return json_is_true(json_object_get(spec, "unschedulable")) ||
+	       json_find_by(taints, "key", "ToBeDeletedByClusterAutoscaler") || json_find_by(taints, "key", "karpenter.sh/disrupted");
+}
+
 /* Reads a Node of Kubernetes. A node that has not reported yet is not down. */
 static void node_status_event(struct world *w, struct row *row, const json_t *object)
 {
 	const json_t *ready = find_condition(json_object_get(object, "status"), "Ready");
 	const bool is_down = ready && strcmp(text_at(ready, "status"), "True") != 0;
+	const char *boot_id = text_at(json_at(object, "status", "nodeInfo"), "bootID");
 
-	if (row->is_down && !is_down) /* it has its whole deadline for what it has missed */
+	/* it has its whole deadline for what it has missed */
+	if ((row->is_down && !is_down) || (row->boot_id && !str_equal(row->boot_id, boot_id)))
 		row->since_ms = now_ms();
+	str_replace(&row->boot_id, *boot_id && strlen(boot_id) <= MAX_BOOT_ID ? boot_id : NULL);
+	row->is_leaving = is_leaving(json_object_get(object, "spec"));
 	row->is_down = is_down;
 	row->is_stopping = str_equal(text_at(ready, "status"), "False");
 	row->is_out_of_service =
@@ -102,35 +119,37 @@ static void node_status_event(struct world *w, struct row *row, const json_t *ob
 	read_node_addresses(w, row, json_object_get(object, "status"));
 }
 
-static void node_status_deleted(struct world *w, struct row *row)
+/* Reads the labels of a Node or a CiliumNode, which is NULL if it was deleted. Those of the Node have precedence, because a
+ * CiliumNode may be left over from a Cilium that no longer runs. */
+static void read_labels(struct world *w, struct row *row, enum source source, const json_t *object)
 {
-	row->is_down = row->is_stopping = false;
-	read_node_addresses(w, row, NULL);
+	struct labels labels, *of_source = source == SOURCE_NODES ? &row->node_labels : &row->cilium_labels;
+
+	labels_init(&labels, json_object_get(metadata_of(object), "labels"));
+	if (w->has_cilium) {
+		labels_fini(of_source);
+		*of_source = labels;
+		labels_merge(&row->node_labels, &row->cilium_labels, &labels);
+	}
+	w->replan |= !labels_equal(&labels, &row->labels);
+	labels_fini(&row->labels);
+	row->labels = labels;
 }
 
 static void node_event(struct world *w, struct row *row, const json_t *object)
 {
-	struct labels labels;
-
-	if (!w->has_cilium)
-		node_status_event(w, row, object);
-	labels_init(&labels, json_object_get(metadata_of(object), "labels"));
-	if (row->is_node && labels_equal(&labels, &row->labels)) {
-		labels_fini(&labels);
-		return;
-	}
-	labels_fini(&row->labels);
-	row->labels = labels;
-	row->is_node = w->replan = true;
+	w->replan |= !row->is_node;
+	row->is_node = true;
+	node_status_event(w, row, object);
+	read_labels(w, row, SOURCE_NODES, object);
 }
 
 static void node_deleted(struct world *w, struct row *row)
 {
 	w->replan |= row->is_node;
-	row->is_node = false;
-	if (!w->has_cilium)
-		node_status_deleted(w, row);
-	labels_fini(&row->labels);
+	row->is_node = row->is_down = row->is_stopping = row->is_leaving = false;
+	read_node_addresses(w, row, NULL);
+	read_labels(w, row, SOURCE_NODES, NULL);
 }
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
@@ -224,7 +243,10 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 	if (!row->exists || row->spec != spec)
 		read_ranges(row, json_object_get(object, "spec"));
 	row->exists = true;
-	row->is_foreign = !is_written_by_operator(object);
+	row->is_adopted = is_written_by_operator(object) || str_equal(find_annotation(object, ANNOTATION_ADOPTED), uid);
+	row->is_foreign = !row->is_adopted && !find_annotation(object, ANNOTATION_RANGES);
+	row->whole_ranges = services_hash(find_annotation(object, ANNOTATION_RANGES));
+	row->changed_in_boot = services_hash(find_annotation(object, ANNOTATION_BOOT));
 	row->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	row->version = version_of(object);
 	if (row->version >= row->write.expected || !str_equal(row->uid, uid))
@@ -263,7 +285,10 @@ static void config_clear(struct config *c)
 
 static void config_free(struct world *w, struct config *c)
 {
+	fallback_free(w, c);
 	HASH_DELETE(hh, w->configs, c);
+	json_decref(c->last_good);
+	json_decref(c->stopped);
 	world_cancel(w, &c->write);
 	config_clear(c);
 	json_decref(c->status);
@@ -327,11 +352,14 @@ static void config_event(struct world *w, const char *name, const json_t *object
 	/* another spec has the same generation if the API server's data was restored from a backup */
 	if (!is_known || (!c->hidden && c->whole_hash != json_hash(json_object_get(object, "spec")))) {
 		read_spec(c, object);
+		c->spec.check = w->check_spec;
+		c->mistake = NULL;
 		w->replan = w->has_new_specs = true;
 	}
 	c->version = version_of(object);
 	if (!c->hidden || !is_known)
 		c->generation = generation;
+	fallback_read(c, object, is_known);
 	json_decref(c->status);
 	c->status = json_deep_copy(json_object_get(object, "status"));
 	c->present = json_hash(c->status);
@@ -361,8 +389,8 @@ static void row_deleted(struct world *w, struct row *row, enum source source, ui
 	world_touch(w, row);
 	if (source == SOURCE_NODES)
 		node_deleted(w, row);
-	else if (source == SOURCE_READINESS)
-		node_status_deleted(w, row);
+	else if (source == SOURCE_CILIUM_NODES)
+		read_labels(w, row, source, NULL);
 	else
 		object_deleted(row, version);
 	row_drop_if_unused(w, row);
@@ -401,8 +429,8 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 		row_deleted(w, row, source, version_of(object));
 	else if (source == SOURCE_NODES)
 		node_event(w, row, object);
-	else if (source == SOURCE_READINESS)
-		node_status_event(w, row, object);
+	else if (source == SOURCE_CILIUM_NODES)
+		read_labels(w, row, source, object);
 	else
 		return object_event(w, row, object);
 	return true;
@@ -431,9 +459,11 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 		world_ledger_synced(w, version);
 		return;
 	}
-	HASH_FOR_EACH (struct config, c, w->configs)
+	for (struct config *c = skip_fallbacks(w->configs), *next; c; c = next) {
+		next = skip_fallbacks(c->hh.next);
 		if (source == SOURCE_CONFIGS && !c->seen)
 			config_free(w, c);
+	}
 	FOR_EACH_NODE (row, w)
 		if (source == SOURCE_OBJECTS && row->is_unstorable) /* a change of the CRD causes a new list */
 			row->write.not_before_ms = row->write.attempts = 0;
@@ -445,7 +475,7 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 bool world_is_synced(const struct world *w)
 {
 	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
-	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_READINESS]) &&
+	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_CILIUM_NODES]) &&
 	       (!w->multus_pods.is_watched || w->synced[SOURCE_PODS]);
 }
 
@@ -492,6 +522,15 @@ bool row_is_current(const struct row *row)
 	       (row->spec == row->wanted || (row->write.sent == row->wanted && row->write.stored == row->spec));
 }
 
+bool row_lacks_annotation(const struct row *row)
+{
+	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages))
+		return true;
+	if (!row_is_current(row))
+		return !row->is_adopted && !row->is_foreign;
+	return !row->is_adopted || row->whole_ranges != row->variant->annotation_hash;
+}
+
 bool row_needs_part(const struct row *row)
 {
 	return row->new_pools && !row_is_current(row) &&
@@ -525,8 +564,8 @@ void world_fini(struct world *w)
 	multus_pods_fini(&w->multus_pods);
 	cluster_hosts_fini(&w->hosts);
 	ip_set_fini(&w->reserved);
-	HASH_FOR_EACH (struct config, c, w->configs)
-		config_free(w, c);
+	while (w->configs) /* a fallback comes after its ClusterConfig */
+		config_free(w, w->configs);
 	HASH_FOR_EACH (struct row, row, w->rows) {
 		world_cancel(w, &row->write);
 		HASH_DELETE(hh, w->rows, row);

@@ -36,7 +36,7 @@ enum source {
 	SOURCE_NODES,
 	SOURCE_CONFIGS,
 	SOURCE_OBJECTS,
-	SOURCE_READINESS, /* the Nodes of Kubernetes, if the nodes are CiliumNodes */
+	SOURCE_CILIUM_NODES, /* only for their labels */
 	SOURCE_LEDGER,
 	SOURCE_SERVICES,
 	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig has nodesViaEth0 */
@@ -80,16 +80,20 @@ struct row {
 	UT_hash_handle hh; /* by name */
 	char *name;
 	struct labels labels;
+	struct labels node_labels, cilium_labels; /* with has_cilium: the two sources of these */
+	char *boot_id; /* in the status of its Node; may be NULL */
 	bool is_node;
 	bool is_down;       /* its condition Ready is not True */
 	bool is_stopping;   /* Ready is False: the kubelet runs, but starts no pod, as during a shutdown */
+	bool is_leaving;    /* it is cordoned, or an autoscaler is about to remove it */
 	bool is_out_of_service; /* it is down and has that taint, or was so when it was deleted */
 	bool seen[SOURCES]; /* by the running or last list */
 	struct ip_set node_addresses; /* InternalIP and ExternalIP in the status of its Node */
 
 	/* the NodeConfig */
 	bool exists;
-	bool is_foreign;        /* we never wrote it */
+	bool is_foreign;        /* we never wrote it, nor the object of which it is a copy */
+	bool is_adopted;        /* we have written this very object */
 	bool has_pools;         /* of devices or addresses */
 	bool has_spaces;      /* one of its address pools has an addressSpace */
 	bool has_annotations;
@@ -105,6 +109,7 @@ struct row {
 	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
+	uint64_t whole_ranges, changed_in_boot; /* the same of ANNOTATION_RANGES and ANNOTATION_BOOT */
 	struct node_status status;
 
 	struct holding holding; /* by the ledger */
@@ -116,7 +121,7 @@ struct row {
 	struct row *prev_touched, *next_touched; /* prev_touched NULL: it is not touched */
 
 	/* decisions */
-	struct config *owner; /* NULL: no configuration has the node */
+	struct config *owner; /* NULL: no configuration has the node; it may be a fallback */
 	const struct variant *variant; /* of the owner's spec; NULL without an owner */
 	struct row *next_of_owner, *next_of_supply;
 	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
@@ -131,6 +136,7 @@ struct row {
 	struct ip_set strays;
 	struct ip_set draft_strays; /* those that the draft adds */
 	bool is_off;          /* an administrator has declared that no pod of the node has an address */
+	bool is_set_back;     /* it must return to the last good spec: see rollout.h */
 	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
 	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
@@ -158,6 +164,13 @@ struct config {
 	char *hidden;           /* the names of the fields that the server hides, or NULL */
 	uint64_t told; /* identifies the last Event about hidden or unstorable fields; 0: nothing */
 	bool seen;
+
+	/* fallback.h */
+	struct config *origin;   /* of a fallback: its ClusterConfig; otherwise NULL */
+	struct config *fallback; /* NULL unless the rollout is stopped, and an earlier one was complete */
+	json_t *last_good, *stopped; /* these members of the status as they should be, or NULL */
+	uint64_t attempt;        /* a stable hash of the spec and of ANNOTATION_RETRY */
+	const char *mistake;     /* that of the variant of one of its nodes, or NULL */
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,
 	 * or NULL */
@@ -230,7 +243,8 @@ struct world {
 	struct multus_pods multus_pods;
 	struct cluster_hosts hosts;
 	struct ip_set reserved; /* addresses of Nodes, Services, StatefulSets and Multus's pods; a result of the division */
-	bool has_cilium; /* the nodes are CiliumNodes */
+	bool has_cilium; /* CiliumNodes are watched */
+	spec_check_fn *check_spec; /* may be NULL */
 	struct row *rows;
 	struct config *configs;
 	bool synced[SOURCES]; /* its list was complete once */
@@ -240,6 +254,21 @@ struct world {
 };
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
+/* Leaves out the fallbacks, which are no objects of the API server. */
+#define FOR_EACH_CLUSTER_CONFIG(c, w) for (struct config *c = skip_fallbacks((w)->configs); c; c = skip_fallbacks(c->hh.next))
+
+static inline struct config *skip_fallbacks(struct config *c)
+{
+	while (c && c->origin)
+		c = c->hh.next;
+	return c;
+}
+
+/* The ClusterConfig that selects the node, or NULL. */
+static inline struct config *row_cluster_config(const struct row *row)
+{
+	return row->owner && row->owner->origin ? row->owner->origin : row->owner;
+}
 
 /* The server may have done it all the same. */
 void world_cancel(struct world *w, struct write *write);
@@ -296,6 +325,8 @@ const char *row_wanted_services(const struct world *w, const struct row *row);
 /* Frees the rows of which nothing exists any more. */
 void world_drop_unused(struct world *w);
 
+/* Whether an annotation of the NodeConfig must be written. */
+bool row_lacks_annotation(const struct row *row);
 /* Whether the NodeConfig has the spec of its owner, or what the server makes of it. */
 bool row_is_current(const struct row *row);
 /* The address pools of its NodeConfig with the node's present part, owned by the caller; NULL if they have it. */

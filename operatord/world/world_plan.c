@@ -3,6 +3,7 @@
 #include "operatord/world/world.h"
 
 #include "common/kube/objects/address_parts.h"
+#include "operatord/world/fallback.h"
 #include "operatord/world/plan.h"
 
 #define SILENT_MS 60000
@@ -33,7 +34,9 @@ static void fill(struct arrays *a, struct world *w)
 			a->rows[a->n_nodes] = row;
 			a->nodes[a->n_nodes++].labels = &row->labels;
 		}
-	for (struct config *c = w->configs; c; c = c->hh.next) {
+	FOR_EACH_CLUSTER_CONFIG(c, w)
+	{
+		c->mistake = NULL;
 		a->owners[a->n_configs] = c;
 		a->configs[a->n_configs++] = (struct plan_config){.created = c->created,
 			.name = c->name,
@@ -49,6 +52,8 @@ static void set_owner(struct row *row, struct config *c)
 			? NULL
 			: c;
 	row->variant = row->owner ? node_spec_variant(&row->owner->spec, &row->labels) : NULL;
+	if (row->owner && !row->owner->mistake)
+		row->owner->mistake = row->variant->mistake;
 }
 
 static void apply(const struct arrays *a, struct world *w)
@@ -107,6 +112,37 @@ static bool has_spec_of(const struct row *row, const struct variant *v)
 {
 	return row->exists &&
 	       (row->spec == v->hash || row->spec == variant_hash(v, &row->ranges));
+}
+
+/* Moves a node between its ClusterConfig and the fallback of that. */
+static void choose_spec(struct world *w, struct row *row)
+{
+	struct config *c = row_cluster_config(row), *owner;
+	const struct variant *wanted;
+	bool has_it;
+
+	row->is_set_back &= c && c->fallback;
+	if (!c || !c->fallback)
+		return;
+	wanted = node_spec_variant(&c->spec, &row->labels);
+	has_it = row->compared == wanted->hash ? row->has_spec || row_is_current(row)
+					       : has_spec_of(row, wanted);
+	owner = fallback_takes(c, row, wanted, has_it) ? c->fallback : c;
+	if (owner == row->owner)
+		return;
+	set_owner(row, owner);
+	w->divided.is_current = false;
+}
+
+static void update_owners(struct world *w)
+{
+	if (w->replan || w->has_new_specs || w->services.is_outdated)
+		w->divided.is_current = false;
+	if (w->has_new_specs)
+		share_fixed_addresses(w);
+	if (w->replan || w->has_new_specs)
+		find_owners(w);
+	w->replan = w->has_new_specs = false;
 }
 
 /* A configuration whose selector became invalid keeps the nodes that have its spec. */
@@ -216,13 +252,11 @@ uint64_t world_plan(struct world *w)
 			world_touch(w, row);
 		row->is_silent = is_silent;
 	}
-	if (w->replan || w->has_new_specs || w->services.is_outdated)
-		w->divided.is_current = false;
-	if (w->has_new_specs)
-		share_fixed_addresses(w);
-	if (w->replan)
-		find_owners(w);
-	w->replan = w->has_new_specs = false;
+	update_owners(w); /* which finds the mistakes */
+	fallbacks_update(w);
+	update_owners(w);
+	FOR_EACH_NODE (row, w)
+		choose_spec(w, row);
 	next = compare_services(w, now);
 	for (struct row *row = w->rows; row; row = row->hh.next) {
 		const bool was_kept = row->is_kept,

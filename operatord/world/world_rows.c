@@ -43,6 +43,9 @@ struct row *world_next_touched(struct world *w)
 void row_free(struct row *row)
 {
 	labels_fini(&row->labels);
+	labels_fini(&row->node_labels);
+	labels_fini(&row->cilium_labels);
+	free(row->boot_id);
 	free(row->name);
 	free(row->uid);
 	free(row->message);
@@ -61,9 +64,8 @@ void row_free(struct row *row)
 
 void row_drop_if_unused(struct world *w, struct row *row)
 {
-	if (row->is_node || row->is_down || row->exists || row->write.call ||
-		!holding_is_empty(&row->holding) || row->node_addresses.n > 0 ||
-		row->is_in_head)
+	if (row->is_node || row->cilium_labels.n > 0 || row->exists || row->write.call ||
+		!holding_is_empty(&row->holding) || row->is_in_head)
 		return;
 	untouch(w, row);
 	w->divided.is_current = false;

@@ -11,6 +11,7 @@
 #include "operatord/writes/ledger_calls.h"
 #include "operatord/status/rollout.h"
 #include "operatord/status/status.h"
+#include "operatord/world/fallback.h"
 
 #define MAX_WRITES 16   /* at once */
 #define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
@@ -128,9 +129,9 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
-	json_auto_t *object = json_pack("{ss ss s{ss s{ss*}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
+	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss*}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, row_wanted_services(w->world, row),
-		"spec", variant_render(row->variant, &row->holding.part));
+		ANNOTATION_RANGES, row->variant->annotation, "spec", variant_render(row->variant, &row->holding.part));
 
 	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
 		on_node_written);
@@ -150,8 +151,14 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
+	if (!row->is_adopted && (row->step == STEP_REPLACE || row_is_current(row) || !row->is_foreign))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
+	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_RANGES, json_string(row->variant->annotation));
 	if (row->write.is_only_part || row->report == REPORT_NONE)
 		return;
+	if (row->boot_id)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_BOOT, json_string(row->boot_id));
 	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED,
 		json_sprintf("%s%s", row->is_silent ? LACK_OF_REPORTS "; " : "", row->status.lacks ? row->status.lacks : ""));
 	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED_CODES, json_string(row->status.lack_codes ? row->status.lack_codes : ""));
@@ -277,7 +284,7 @@ static uint64_t facts_of(const struct world *w, const struct config *c)
 {
 	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
 		c->tally.working, c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0,
-		w->multus_pods.n_left_changes};
+		w->multus_pods.n_left_changes, config_is_proven(c), c->stopped ? c->attempt : 0, c->tally.busy > 0, c->tally.down_behind};
 
 	return hash_bytes_64(facts, sizeof(facts));
 }
@@ -320,7 +327,7 @@ uint64_t writer_run(struct writer *w)
 	const uint64_t now = now_ms();
 	uint64_t next;
 
-	for (struct config *c = w->world->configs; c; c = c->hh.next)
+	FOR_EACH_CLUSTER_CONFIG (c, w->world)
 		tell_hidden_fields(w, c);
 	if (world_has_hidden_fields(w->world) || world_awaits_endpoints(w->world))
 		return UINT64_MAX;
@@ -334,7 +341,7 @@ uint64_t writer_run(struct writer *w)
 			return next; /* a status would be out of date at once */
 		start_step(w, row);
 	}
-	for (struct config *c = w->world->configs; c; c = c->hh.next)
+	FOR_EACH_CLUSTER_CONFIG (c, w->world)
 		next = MIN(next, judge_status(w, c, now));
 	return next;
 }
@@ -343,7 +350,7 @@ uint64_t writer_counts_due(const struct writer *w)
 {
 	uint64_t due = UINT64_MAX;
 
-	for (const struct config *c = w->world->configs; c; c = c->hh.next)
+	FOR_EACH_CLUSTER_CONFIG (c, w->world)
 		if (c->spec.n_entries > 0 && c->tally.selected > 0)
 			due = MIN(due, c->counts_ms);
 	return due;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/summary/archive.h"
 
+#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 #include "statctl/relay/page_reader.h"
 #include "statctl/relay/relay.h"
@@ -63,7 +64,7 @@ static void put_end(void)
 /* NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth */
 static void remove_secrets(json_t *tree)
 {
-	static const char *const keys[] = {"ipam", SECRET, "env",
+	static const char *const keys[] = {"ipam", SECRET, SAVED_SPEC, "env",
 		"kubectl.kubernetes.io/last-applied-configuration", "managedFields"};
 
 	if (json_is_string(tree) && strstr(json_string_value(tree), SECRET))

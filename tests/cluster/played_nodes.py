@@ -14,7 +14,8 @@ from operator_netclaim import CONFIGS, NODES
 from procs import wait_for
 
 TAINT = {"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}
-REFUSED = {"name": "refused", "mode": "misspelt"}  # a network that no node accepts
+REFUSED = {"name": "refused", "mode": "vepa"}  # played nodes refuse it, as an older release might
+MISTAKE = {"name": "iot", "subnet": "10.40.0.0/24", "range": "10.41.0.10-10.41.0.20"}
 
 
 def span(text):
@@ -113,6 +114,10 @@ class PlayedNodes(dict):
     def power_off(self, name):
         self[name] = Machine(self[name].labels, self[name].links)
         self.set_reachable(name, False)
+
+    def set_boot_id(self, name, boot_id):
+        status = {"nodeInfo": {"bootID": boot_id}}
+        self.operator.patch(f"/api/v1/nodes/{name}/status", {"status": status})
 
     def set_taints(self, name, *taints):
         self.operator.patch(f"/api/v1/nodes/{name}", {"spec": {"taints": taints}})

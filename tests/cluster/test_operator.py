@@ -179,7 +179,8 @@ def test_holds_what_its_readme_says(netclaim):
 
 
 def test_cilium_nodes(netclaim):
-    """Their labels count, where there are any."""
+    """Their labels count beside those of the Nodes. They may be left over from a Cilium that no longer runs, so a Node needs
+    none, its own labels have precedence, and a CiliumNode without a Node is no node."""
     install(netclaim.cluster)
     netclaim.cluster.apply({
         "apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
@@ -189,15 +190,19 @@ def test_cilium_nodes(netclaim):
             "versions": [{"name": "v2", "served": True, "storage": True, "schema": {"openAPIV3Schema": {
                 "type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}})
     netclaim.cluster.create({"apiVersion": "cilium.io/v2", "kind": "CiliumNode", "metadata": {"name": "n1", "labels": {ROLE: "a"}}})
+    netclaim.cluster.create({"apiVersion": "cilium.io/v2", "kind": "CiliumNode", "metadata": {"name": "n0", "labels": {ROLE: "a"}}})
     netclaim.make_node("n1")
     netclaim.make_node("n2", role="a")
     netclaim.make_config("c1", role("a"))
     operator = netclaim.start()
-    netclaim.wait_owners(n1="c1")
-    netclaim.cluster.ok("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/ciliumnodes.cilium.io")
-    operator.wait_exit(60)  # and is started again
-    netclaim.start("again")
+    netclaim.wait_owners(n1="c1", n2="c1")
+    netclaim.patch("/api/v1/nodes/n1", {"metadata": {"labels": {ROLE: "b"}}})
     netclaim.wait_owners(n2="c1")
+    netclaim.patch("/api/v1/nodes/n1", {"metadata": {"labels": {ROLE: None}}})
+    netclaim.wait_owners(n1="c1", n2="c1")
+    netclaim.cluster.ok("DELETE", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/ciliumnodes.cilium.io")
+    netclaim.wait_owners(n2="c1")
+    assert operator.running()
 
 
 # --- failures of the server

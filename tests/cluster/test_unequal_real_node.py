@@ -3,7 +3,7 @@
 
 import pytest
 
-from played_nodes import REFUSED, TAINT
+from played_nodes import MISTAKE, TAINT
 from procs import wait_for
 from real_node import refusals, start
 
@@ -59,16 +59,14 @@ def test_removed_gateway_that_a_route_needs_stops_the_rollout(node, played, worl
     played.wait_status("Stopped", f"{node.node} has lost a network", "no pod can start")
 
 
-@pytest.mark.parametrize("other", ["first", "second"], ids=["behind", "refusing"])
-def test_part_grows_while_a_rollout_is_stopped(node, played, world, other):
-    """The rollout begins with the first node by name."""
-    played.join(other)
+def test_part_grows_while_a_rollout_is_stopped(node, played, world):
+    played.join("other")
     start(node, played, world, LAN)
     played.wait_status("Complete", '"applied": 2')
-    played.configure(LAN, REFUSED)
-    played.wait_status(f"node {min(other, node.node)} refuses")
+    played.configure(LAN, MISTAKE)
+    played.wait_status("has a mistake")
     assert not refusals(node, played, "lan", "abcdefgh")
-    assert played.wait_status("Stopped")["nodes"]["updated"] == 1
+    assert played.wait_status("Stopped")["nodes"]["updated"] == 0
 
 
 def test_pods_of_a_dead_node_start_here(node, played, world):

@@ -65,10 +65,10 @@ def test_routes_and_service_subnets_of_running_pods(cluster, upgrade):
     )
 
 
-def test_helm_test_fails_while_a_node_refuses(cluster, upgrade):
+def test_helm_test_fails_for_a_mistake(cluster, upgrade):
     upgrade(gateway="192.168.2.1")
     printed = cluster.shell(f"! {HELM_TEST}")
-    assert "refuses" in printed and "192.168.2.1" in printed and "serving" not in printed
+    assert "has a mistake" in printed and "192.168.2.1" in printed and "serving" not in printed
     lan_pods.check(cluster, *cluster.pods_of("peer"))
 
 

@@ -828,23 +828,6 @@ START_TEST(address_of_a_node_leaves_a_part)
 }
 END_TEST
 
-START_TEST(node_without_a_cilium_node_keeps_its_address)
-{
-	t.w.has_cilium = t.whole.has_cilium = true;
-	add_nodes(1);
-	set_addresses(&nodes[1], 2, 1, 1);
-	for (int exists = 1; exists >= 0; exists--) {
-		tell(SOURCE_READINESS, exists, "n1",
-			json_pack("{s{} so}", "metadata", "status", status_of_node(&nodes[1])));
-		tell_node(&nodes[1]);
-		settle();
-		ck_assert(!ip_set_has(&nodes[0].ranges, nodes[1].addresses.v[0].first));
-		ck_assert_uint_eq(
-			supply()->n_free + ip_set_count(&nodes[0].ranges), exists ? 198 : 199);
-	}
-}
-END_TEST
-
 /* Every second address up to 10.0.0.120 is that of a Node. */
 static void scatter_nodes(void)
 {
@@ -1218,7 +1201,6 @@ int main(void)
 	tcase_add_loop_test(tests, retired_part_does_not_count_as_stray_addresses, 0, 2);
 	tcase_add_test(tests, damaged_ledger_changes_nothing);
 	tcase_add_test(tests, address_of_a_node_leaves_a_part);
-	tcase_add_test(tests, node_without_a_cilium_node_keeps_its_address);
 	tcase_add_test(tests, part_grows_between_nodes);
 	tcase_add_test(tests, fixed_parts_between_nodes);
 	tcase_add_test(tests, node_that_does_not_report_gets_few_spans);

@@ -79,7 +79,8 @@ static json_t *status_of(char state)
 static void add_object(struct world *w, const char *name, char state)
 {
 	const bool is_new = strchr("apPrsSUe", state) != NULL;
-	json_t *object = json_pack("{s{ss ss ss si} s{si} so}", "metadata", "name", name, "uid", name,
+	json_t *object = json_pack("{s{ss ss s[{ss}] ss si} s{si} so}", "metadata", "name", name, "uid", name,
+		"managedFields", "manager", OPERATOR_FIELD_MANAGER,
 		"resourceVersion", "7", "generation", 3, "spec", "version", is_new ? 2 : 1, "status",
 		status_of(state));
 

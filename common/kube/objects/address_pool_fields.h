@@ -54,7 +54,7 @@ int check_address_space(const char *text, struct err *err);
 			"255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`."),            \
 		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                           \
 			"Whether netclaim asks other hosts for an address before a pod gets it. By default it " \
-			"asks for addresses from DHCP, and for addresses in a subnet of the node."),            \
+			"asks for addresses from DHCP, of StatefulSets, and in a subnet of the node."),         \
 		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                           \
 			"With `true`, each node has a network of its own: the operator does not divide the "    \
 			"ranges, and an overlap is not reported. The default is `false`."),                     \

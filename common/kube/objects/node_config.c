@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/kube/objects/node_config.h"
 
+#include "common/base/util.h"
 #include "common/record/json_member.h"
 
 bool is_written_by_operator(const json_t *object)
@@ -19,6 +20,26 @@ bool has_unconfirmed_withdrawal(const json_t *object)
 	return is_written_by_operator(object) && !json_object_get(spec, "pools") &&
 	       !json_object_get(spec, "addressPools") && !json_object_get(spec, "networks") &&
 	       observed && !json_equal(observed, json_at(object, "metadata", "generation"));
+}
+
+const json_t *status_lost_network(const json_t *status)
+{
+	JSON_FOR_EACH (network,
+		json_object_get(find_condition(status, CONDITION_OFFERED), CONDITION_NETWORKS))
+		if (*text_at(network, "problem") && *text_at(network, "offeredWith"))
+			return network;
+	return NULL;
+}
+
+bool status_waits_for_daemon(const json_t *status)
+{
+	const json_t *applied = find_condition(status, "Applied"),
+		     *lacks = json_object_get(applied, CONDITION_LACKS);
+
+	return str_equal(text_at(applied, "reason"), REASON_RESTARTING) ||
+	       json_find_by(lacks, "code", LACK_NOT_CONNECTED) ||
+	       json_find_by(lacks, "code", LACK_NOT_REGISTERED) ||
+	       json_find_by(lacks, "code", LACK_NO_INVENTORY);
 }
 
 const json_t *find_condition(const json_t *status, const char *type)

@@ -59,11 +59,31 @@
 #define ANNOTATION_LACKED       "netclaim-lacked-before"
 /* The same as the JSON of CONDITION_LACKS; "" if the node has reported only a message. */
 #define ANNOTATION_LACKED_CODES "netclaim-lacked-codes"
+/* Set by the operator: a JSON object with the whole ranges of each address pool that it divides, as lists of spans. A pod may have an
+ * address outside the node's part, and only these show whether it is still the network's. */
+#define ANNOTATION_RANGES       "netclaim-ranges"
+/* Set by the operator with each change of a rollout: the bootID of the Node at that time. */
+#define ANNOTATION_BOOT         "netclaim-boot-id"
+/* The UID of a NodeConfig that another client has created. The operator writes it to become a manager of the object. */
+#define ANNOTATION_ADOPTED      "netclaim-adopted"
+
+/* The conditions that kstatus reads for Flux and Helm. */
+#define CONDITION_STALLED     "Stalled"
+#define CONDITION_RECONCILING "Reconciling"
+/* {"generation", SAVED_SPEC}, in a ClusterConfig's status and in a NodeConfig's condition Accepted. The spec is a JSON text, so that
+ * no CRD prunes its fields. */
+#define STATUS_LAST_GOOD      "lastGood"
+#define SAVED_SPEC            "specJSON"
+#define MAX_SAVED_SPEC        (512u << 10) /* bytes; etcd stores 1.5 MiB for the whole object */
 
 bool is_written_by_operator(const json_t *object);
 /* Whether the operator has removed all pools and networks, and the node has not confirmed that. This state lasts if netclaim
  * was removed from the node at the same time. The status then describes networks that the node no longer offers. */
 bool has_unconfirmed_withdrawal(const json_t *object);
+/* The first entry of CONDITION_NETWORKS that a change has taken from the node, or NULL. */
+const json_t *status_lost_network(const json_t *status);
+/* Whether the node's daemons restart, as during an update. It then offers no network for a moment. */
+bool status_waits_for_daemon(const json_t *status);
 /* NULL if the status has no condition of this type. */
 const json_t *find_condition(const json_t *status, const char *type);
 /* An annotation of any object, or NULL. */

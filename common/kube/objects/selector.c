@@ -48,6 +48,17 @@ void labels_fini(struct labels *labels)
 	*labels = (struct labels){0};
 }
 
+void labels_merge(const struct labels *first, const struct labels *second, struct labels *ret)
+{
+	*ret = (struct labels){.v = xcalloc(first->n + second->n, sizeof(*ret->v))};
+	LIST_FOR_EACH (const struct label, label, first)
+		ret->v[ret->n++] = *label;
+	LIST_FOR_EACH (const struct label, label, second)
+		if (!bsearch(label, ret->v, first->n, sizeof(*label), compare_numbers))
+			ret->v[ret->n++] = *label;
+	qsort(ret->v, ret->n, sizeof(*ret->v), compare_numbers);
+}
+
 bool labels_equal(const struct labels *a, const struct labels *b)
 {
 	return a->n == b->n && (a->n == 0 || memcmp(a->v, b->v, a->n * sizeof(*a->v)) == 0);

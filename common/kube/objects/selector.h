@@ -29,6 +29,8 @@ struct labels {
 /* object: metadata.labels, or NULL. */
 void labels_init(struct labels *labels, const json_t *object);
 void labels_fini(struct labels *labels);
+/* Sets *ret to the labels of first, and those of second with other keys. */
+void labels_merge(const struct labels *first, const struct labels *second, struct labels *ret);
 bool labels_equal(const struct labels *a, const struct labels *b);
 
 enum selector_operator { SELECTOR_IN, SELECTOR_NOT_IN, SELECTOR_EXISTS, SELECTOR_DOES_NOT_EXIST };

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "operatord/world/fallback.h"
+
+#include <inttypes.h>
+
+#include "common/base/siphash.h"
+#include "common/record/json_member.h"
+
+static uint64_t hash_of_text(const char *text)
+{
+	return text ? siphash_stable(text, strlen(text)) : 0;
+}
+
+static json_t *encode_hash(uint64_t hash)
+{
+	return json_sprintf("%016" PRIx64, hash);
+}
+
+static bool stop_has_hash(const struct config *c, const char *member, uint64_t hash)
+{
+	return strtoull(text_at(c->stopped, member), NULL, 16) == hash;
+}
+
+/* --- what is remembered ------------------------------------------------------------------- */
+
+/* The status lags behind the operator, and an older CRD drops the member. So only a change of it is taken. */
+static void follow_member(
+	json_t **own, const char *name, const json_t *before, const json_t *now)
+{
+	const json_t *old = json_object_get(before, name), *new = json_object_get(now, name);
+
+	if (old == new || json_equal(old, new))
+		return;
+	json_decref(*own);
+	*own = json_deep_copy(new);
+}
+
+void fallback_read(struct config *c, const json_t *object, bool is_known)
+{
+	const json_t *before = is_known ? c->status : NULL,
+		     *now = json_object_get(object, "status");
+
+	if (!is_known) {
+		json_decref(take_ptr(c->last_good));
+		json_decref(take_ptr(c->stopped));
+	}
+	if (c->hidden)
+		return;
+	if (json_object_get(now, STATUS_LAST_GOOD))
+		follow_member(&c->last_good, STATUS_LAST_GOOD, before, now);
+	follow_member(&c->stopped, STATUS_STOPPED, before, now);
+	c->attempt = hash_of_text(c->spec.text) ^
+		     hash_of_text(find_annotation(object, ANNOTATION_RETRY));
+	if (!stop_has_hash(c, "attempt", c->attempt))
+		json_decref(take_ptr(c->stopped));
+}
+
+bool config_is_proven(const struct config *c)
+{
+	return str_equal(text_at(c->last_good, SAVED_SPEC), c->spec.text);
+}
+
+void config_set_proven(struct config *c)
+{
+	json_decref(c->last_good);
+	c->last_good = json_pack(
+		"{sI ss}", "generation", (json_int_t)c->generation, SAVED_SPEC, c->spec.text);
+}
+
+bool config_is_stopped(const struct config *c)
+{
+	return c->stopped || c->mistake || c->spec.invalid;
+}
+
+void config_stop(struct config *c, const struct row *row, const char *message)
+{
+	json_decref(c->stopped);
+	c->stopped = json_pack("{ss ss so so}", "node", row->name, "message", message,
+		"attempt", encode_hash(c->attempt), "variant",
+		encode_hash(hash_of_text(row->variant->text)));
+}
+
+bool stop_is_obsolete(struct config *c, const struct row *row)
+{
+	return row->is_node && !c->invalid &&
+	       (!selector_matches(&c->selector, &row->labels) ||
+		       !stop_has_hash(c, "variant",
+			       hash_of_text(node_spec_variant(&c->spec, &row->labels)->text)));
+}
+
+/* --- the fallback ------------------------------------------------------------------------- */
+
+void fallback_free(struct world *w, struct config *c)
+{
+	struct config *fallback = take_ptr(c->fallback);
+
+	if (!fallback)
+		return;
+	HASH_DELETE(hh, w->configs, fallback);
+	node_spec_fini(&fallback->spec);
+	free(fallback->name);
+	free(fallback);
+	w->replan = w->has_new_specs = true;
+}
+
+/* No object has a slash in its name. */
+static void fallback_new(struct world *w, struct config *c, const char *text)
+{
+	json_auto_t *spec = json_loads(text, JSON_ALLOW_NUL, NULL);
+
+	if (!json_is_object(spec))
+		return;
+	c->fallback = NEW(struct config, .name = xasprintf("%s/" STATUS_LAST_GOOD, c->name),
+		.origin = c, .whole_hash = hash_of_text(text));
+	node_spec_init(&c->fallback->spec, spec);
+	HASH_ADD_KEYPTR(
+		hh, w->configs, c->fallback->name, strlen(c->fallback->name), c->fallback);
+	w->replan = w->has_new_specs = true;
+}
+
+void fallbacks_update(struct world *w)
+{
+	FOR_EACH_CLUSTER_CONFIG(c, w)
+	{
+		const char *text = text_at(c->last_good, SAVED_SPEC);
+		const bool is_needed = config_is_stopped(c) && !config_is_proven(c);
+
+		if (c->fallback &&
+			(!is_needed || c->fallback->whole_hash != hash_of_text(text)))
+			fallback_free(w, c);
+		if (is_needed && !c->fallback)
+			fallback_new(w, c, text);
+	}
+}
+
+static bool has_ranges_of(const struct variant *v, const struct supply *old)
+{
+	ARRAY_FOR_EACH (const struct supply, supply, v->spec->supplies, v->spec->n_supplies)
+		if (variant_has_supply(v, supply) && str_equal(supply->pool, old->pool) &&
+			ip_set_count_common(&supply->ranges, &old->ranges) ==
+				ip_set_count(&old->ranges))
+			return true;
+	return false;
+}
+
+/* A node that the rollout has not reached keeps its spec, but gets its part from the new one. So a larger range reaches it at once.
+ * It needs the fallback only if the new spec has taken addresses from a network. */
+bool fallback_takes(const struct config *c, const struct row *row, const struct variant *wanted,
+	bool has_it)
+{
+	const struct variant *old;
+
+	if (!row->exists || (!row->has_pools && !has_it) || row->is_set_back)
+		return true;
+	if (has_it)
+		return wanted->mistake != NULL;
+	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK)
+		return true; /* by an earlier change */
+	old = node_spec_variant(&c->fallback->spec, &row->labels);
+	ARRAY_FOR_EACH (const struct supply, supply, old->spec->supplies, old->spec->n_supplies)
+		if (variant_has_supply(old, supply) && !has_ranges_of(wanted, supply))
+			return true;
+	return false;
+}
