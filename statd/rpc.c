@@ -179,6 +179,7 @@ static void serve_manager_devices(
 	s->life->check_ready(s);
 	db_commit(s->tables.db);
 	examples_update(s);
+	settle_parents(s);
 	rpc_reply(call, &none, NULL);
 	retries_wake(&s->goals.retries, WAKE_PEER);
 }

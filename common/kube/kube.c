@@ -137,6 +137,8 @@ static void complete(struct kube_transfer *t, struct kube_error *error)
 		add_denial(kube, error);
 	if (error)
 		kube_error_wrap(t, error);
+	if (kube->on_trouble && !kube->closing && kube_error_is_trouble(error))
+		kube->on_trouble(kube->trouble_ctx);
 	t->ops->done(t, error);
 	if (!kube->closing)
 		pump(kube);
@@ -413,6 +415,17 @@ static void on_progress(void *ctx)
 const char *kube_description(const struct kube *kube)
 {
 	return kube->access->description;
+}
+
+void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx)
+{
+	kube->on_trouble = cb;
+	kube->trouble_ctx = ctx;
+}
+
+bool kube_error_is_trouble(const struct kube_error *error)
+{
+	return error && (error->status == 0 || error->status == 401 || error->status == 403 || error->status >= 500);
 }
 
 const struct kube_counts *kube_counts(const struct kube *kube)

@@ -68,6 +68,10 @@ struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct 
 void kube_free(struct kube *kube);
 const char *kube_description(const struct kube *kube); /* the access's */
 
+/* Has cb called whenever a call or a watch fails in a way that may affect all: no answer, 401, 403 or a server error. */
+void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx);
+bool kube_error_is_trouble(const struct kube_error *error);
+
 /* error NULL: object is the answer, borrowed (json null for an empty one). Otherwise object is
  * NULL. */
 typedef void kube_cb(void *ctx, const struct kube_error *error, const json_t *object);

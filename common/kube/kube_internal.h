@@ -148,6 +148,8 @@ struct kube {
 	struct kube_files files;
 	char *denied; /* the last 401's message, until something is answered; NULL: none */
 	bool is_outage_logged; /* until the server answers a new request with a success */
+	void (*on_trouble)(void *ctx); /* may be NULL */
+	void *trouble_ctx;
 	struct kube_link *link; /* NULL: the next transfer makes one */
 	struct kube_link *links;
 	struct kube_transfer *transfers; /* in the order of their starts */

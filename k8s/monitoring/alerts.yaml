@@ -32,6 +32,16 @@ spec:
             description: statd waits for something and refuses all claims, so no pod with a claim starts on this node.
             runbook: Run "statctl status" on the node. It shows what is missing, such as a device manager, the API server or the configuration.
 
+        - alert: NetclaimNoAPIServer
+          expr: netclaim_api_server_usable == 0 and on (instance) netclaim_ready == 1
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: netclaim cannot use the API server on {{ $labels.instance }}
+            description: Running pods keep their devices, but no new pod with a claim starts on this node.
+            runbook: Run "statctl status" on the node. It shows the server's answer. After 401, renew the token or restart netclaim's pod; after 403, apply k8s/rbac.yaml.
+
         - alert: NetclaimNodeFieldsHidden
           expr: netclaim_config_fields_hidden > 0
           for: 5m

@@ -231,6 +231,19 @@ static void block_addresses_of_pod(const struct pool_request *r)
 	address_wants_block(&r->turns->wants, r->pool, r->use->owner.namespace, r->use->owner.claim_name, &of_pod);
 }
 
+static const struct alloc_row *find_holder(const struct pool_request *r, struct ip ip)
+{
+	FOR_EACH_ALLOC_ROW (row, r->tables) {
+		cleanup_ip_set struct ip_set held = {0};
+
+		add_addresses(&held, row->config);
+		ip_set_sort(&held);
+		if (ip_set_has(&held, ip) && shares_space(r->pools, row->config, r->pool->address_space))
+			return row;
+	}
+	return NULL;
+}
+
 /* The row that has the node's only address of this pool and family; NULL if there are more addresses. */
 static const struct alloc_row *find_sole_holder(const struct pool_request *r, bool v6, char out[static IP_TEXT_SIZE])
 {
@@ -239,15 +252,7 @@ static const struct alloc_row *find_sole_holder(const struct pool_request *r, bo
 	if (ip_set_count(&own) != 1)
 		return NULL;
 	(void)ip_format(own.v[0].first, out);
-	TABLE_FOR_EACH (at, r->tables->allocations) {
-		cleanup_ip_set struct ip_set held = {0};
-
-		add_addresses(&held, alloc_row_of(at)->config);
-		ip_set_sort(&held);
-		if (ip_set_has(&held, own.v[0].first) && shares_space(r->pools, alloc_row_of(at)->config, r->pool->address_space))
-			return alloc_row_of(at);
-	}
-	return NULL;
+	return find_holder(r, own.v[0].first);
 }
 
 /* The message becomes an Event, so it names no pod of another namespace. */
@@ -278,6 +283,7 @@ static int take_by_ordinal(
 	const char *pod_name = r->use->owner.pod_name;
 	cleanup_ip_set struct ip_set all = address_range_set(range);
 	cleanup_free char *address = NULL;
+	const struct alloc_row *holder;
 	int64_t ordinal = 0;
 	struct ip ip = {0};
 
@@ -292,6 +298,11 @@ static int take_by_ordinal(
 			"%s has one address for pod %s, %s, and two of its devices ask for it: give each its own %s",
 			address_pool_title(r->pool).s, pod_name, address, address_pool_title(r->pool).noun);
 	(void)ip_parse(address, &ip);
+	holder = ip_set_has(&r->in_use, ip) ? find_holder(r, ip) : NULL;
+	if (holder && holder->pod_name && str_equal(holder->claim_namespace, r->use->owner.namespace) &&
+		!str_equal(holder->pod_name, pod_name))
+		return err_set(err, ERR_BUSY, "%s: pod %s waits for its address %s, which pod %s has. " CURE_OF_ORDINAL,
+			address_pool_title(r->pool).s, pod_name, address, holder->pod_name);
 	if (ip_set_has(&r->in_use, ip))
 		return err_set(err, ERR_BUSY,
 			"%s: pod %s waits for its address %s, which another device of this node or a gateway has",

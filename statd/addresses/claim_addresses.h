@@ -15,6 +15,8 @@
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
 
+#define CURE_OF_ORDINAL "That pod has the address from an earlier range: delete it, so that it gets its new address"
+
 /* What was given last, and what could not be given. */
 struct address_turns {
 	struct strmap last; /* subnet -> address */

@@ -12,7 +12,6 @@
 
 #include "common/record/check.h"
 #include "statd/addresses/claim_defaults.h"
-#include "statd/addresses/pool_subnets.h"
 #include "statd/plan/claim_lease.h"
 #include "statd/allocations/rows.h"
 
@@ -179,29 +178,31 @@ const struct table_row *row_of_address_id(const struct statd *s, const char *id)
 	return NULL;
 }
 
-/* The operator deletes the NodeConfig of a node whose addresses it takes back. A pod that tolerates the
- * taint out-of-service outlives that, and its claim is then older than the NodeConfig. */
-bool row_has_released_address(
-	const struct statd *s, const struct alloc_row *row, const char *claim_created)
+/* The operator keeps an address for a node while it is in the node's part, or in the node's last report. It deletes the NodeConfig,
+ * and with it that report, when it takes all addresses back. */
+struct ip_set row_lost_addresses(const struct statd *s, const struct alloc_row *row)
 {
 	const struct config_object *object = &s->cluster.object;
-	const struct interface_options *options = config_interface(row->config);
 	const struct address_pool *pool = row_address_pool(s, row);
+	cleanup_ip_set struct ip_set part = {0};
+	struct ip_set lost = {0};
 
-	if (row->state.v != STATE_HELD || !row->pod_absent.v || !object->is_operators ||
-		!object->created || !claim_created ||
-		strcmp(claim_created, object->created) >= 0 || !address_pool_is_divided(pool))
-		return false;
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
+	if (!object->is_operators || !object->is_in_use_known || !address_pool_is_divided(pool))
+		return lost;
+	part = address_pool_set(pool);
+	LIST_FOR_EACH (const struct address_option, option,
+		&config_interface(row->config)->addresses) {
 		struct ip ip = ip_of(&option->address->prefix);
 
-		ip.space = ip_space_of(pool->address_space);
-		if (config_origin(row->config, option->address) == ORIGIN_RANGE &&
-			pool_has_family(pool, ip_is_v6(ip)) &&
-			!ip_set_has(&object->ranges, ip) &&
-			!address_pool_range_of_pod(
+		if (config_origin(row->config, option->address) != ORIGIN_RANGE ||
+			ip_set_has(&part, ip) ||
+			address_pool_range_of_pod(
 				pool, row->claim_namespace, row->pod_name, ip_is_v6(ip)))
-			return true;
+			continue;
+		ip.space = ip_space_of(pool->address_space);
+		if (!ip_set_has(&object->in_use, ip))
+			ip_set_append(&lost, (struct ip_span){ip, ip});
 	}
-	return false;
+	ip_set_sort(&lost);
+	return lost;
 }

@@ -22,10 +22,9 @@ bool row_keeps_lease(const struct statd *s, const struct alloc_row *row);
 bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row);
 /* Whether the row has an address of a range that has no other one for it. */
 bool row_has_only_address(const struct statd *s, const struct alloc_row *row);
-/* Whether a row from before a boot has an address that the operator may have given to another node.
- * claim_created: metadata.creationTimestamp of its claim, or NULL. */
-bool row_has_released_address(
-	const struct statd *s, const struct alloc_row *row, const char *claim_created);
+/* The row's addresses that the operator may have given to another node, in their address space. It is meant for a row from
+ * before a boot: a running pod's address is in the node's next report. */
+struct ip_set row_lost_addresses(const struct statd *s, const struct alloc_row *row);
 /* Remembers the addresses that a row had from ranges, when it is deleted. */
 void row_remember_addresses(struct statd *s, const struct alloc_row *row);
 

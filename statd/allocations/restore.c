@@ -48,7 +48,9 @@ static void load_row(const struct claim_record *record, struct alloc_row *row)
 	if (!row->problem &&
 		(row->state.v == STATE_ATTACHING || row->state.v == STATE_DETACHING))
 		row_set_problem(row, "the driver ended while attaching or detaching it");
-	row->pod_absent = (struct rec_bool){0}; /* the pod may have started since */
+	/* The pod may have started since, unless it needs an attach for that, which the record would show. */
+	if (!row_is_from_boot(row) || !row_needs_attach(row))
+		row->pod_absent = (struct rec_bool){0};
 }
 
 /* Deletes an unfinished row for the same device, because a prepared one has precedence. */

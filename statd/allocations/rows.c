@@ -80,6 +80,11 @@ bool row_needs_repair(const struct alloc_row *row)
 	return row->state.v == STATE_ATTACHING && problem_find(row, PROBLEM_LOST);
 }
 
+bool row_is_from_boot(const struct alloc_row *row)
+{
+	return row->state.v == STATE_HELD && !row->ready_ms.set && row->pod_absent.v;
+}
+
 bool row_is_attached(const struct statd *s, const struct alloc_row *row, const char *sandbox_id)
 {
 	return row->state.v == STATE_ATTACHED && !row->not_restored.v &&

@@ -29,6 +29,9 @@ bool row_is_visiting(const struct alloc_row *row);
 bool row_was_attached(const struct alloc_row *row);
 /* Whether the claim has had the device, and has lost it. */
 bool row_needs_repair(const struct alloc_row *row);
+/* Whether the row comes from the claim's status, and its pod has not run since. If only the state directory was lost, the pod
+ * still runs. */
+bool row_is_from_boot(const struct alloc_row *row);
 /* Whether the device is completely attached to this sandbox, and can be detached. After a restart
  * it is not: the next attach provides the namespace, and checks the device. */
 bool row_is_attached(

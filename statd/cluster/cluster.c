@@ -211,6 +211,21 @@ static const char *node_name(const struct cluster *c)
 	return c->options->node_name ? c->options->node_name : c->config->node_name;
 }
 
+/* Asks for what the node must be able to read. */
+static void watch_health(struct cluster *c)
+{
+	cleanup_free char *selector = xasprintf("metadata.name=%s", node_name(c));
+	struct buf query = BUF_INIT;
+
+	if (c->options->config) {
+		api_health_open(&c->health, c->loop, c->kube, kube_path("v1", NULL, "nodes", node_name(c), NULL), NULL);
+		return;
+	}
+	kube_query(&query, "fieldSelector", selector);
+	api_health_open(&c->health, c->loop, c->kube, kube_path(CONFIG_API_VERSION, NULL, CONFIG_RESOURCE, NULL, NULL),
+		buf_take(&query));
+}
+
 static void on_node(void *ctx, const struct kube_error *error, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
@@ -230,6 +245,8 @@ static void on_node(void *ctx, const struct kube_error *error, const json_t *obj
 	}
 	c->attempts = 0;
 	c->node_uid = xstrdup(text_at(meta, "uid"));
+	if (!c->stopped)
+		watch_health(c);
 	if (!c->options->config) {
 		watch_config(c);
 		return;
@@ -302,6 +319,7 @@ void cluster_stop(struct cluster *c)
 	config_object_close(&c->object);
 	config_status_close(&c->status);
 	range_overlap_close(&c->overlap);
+	api_health_close(&c->health);
 }
 
 void cluster_close(struct cluster *c)

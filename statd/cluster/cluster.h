@@ -9,6 +9,7 @@
 #include <uv.h>
 
 #include "common/kube/kube.h"
+#include "statd/cluster/api_health.h"
 #include "statd/cluster/config_object.h"
 #include "statd/cluster/config_status.h"
 #include "statd/cluster/range_overlap.h"
@@ -54,6 +55,7 @@ struct cluster {
 	struct config_object object; /* unless the configuration is a file */
 	struct config_status status;
 	struct range_overlap overlap;
+	struct api_health health; /* open once the Node was read */
 	char *waits_for; /* for people; NULL: nothing yet */
 	bool is_complete, is_connected;
 };

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * Each version of the spec is checked once, completely, as at the start. If the first one that a
- * process sees is invalid, the saved one is used instead.
+ * process sees is invalid, the saved one is used instead. A reboot empties the state directory, so the saved
+ * one then comes from the object's status.
  */
 #include "statd/cluster/config_object.h"
 
@@ -35,18 +36,29 @@ static void write_saved(const struct config_object *o, const json_t *saved)
 			"the accepted configuration cannot be saved for a restart");
 }
 
-static json_t *annotations_to_save(const json_t *object)
+static json_t *annotations_to_save(const json_t *services_of, const json_t *ranges_of)
 {
-	return json_pack("{ss*}", ANNOTATION_SERVICES, find_annotation(object, ANNOTATION_SERVICES));
+	return json_pack("{ss* ss*}", ANNOTATION_SERVICES, find_annotation(services_of, ANNOTATION_SERVICES),
+		ANNOTATION_RANGES, find_annotation(ranges_of, ANNOTATION_RANGES));
 }
 
-static void save(const struct config_object *o, const json_t *object)
+/* Takes annotations. */
+static json_t *make_saved(const struct config_object *o, const json_t *spec, json_int_t generation, json_t *annotations)
 {
-	json_auto_t *saved = json_pack("{ss ss s{ss ss sI so} sO}", "apiVersion", CONFIG_API_VERSION, "kind",
-		CONFIG_KIND, "metadata", "name", o->node_name, "uid", o->uid, "generation", (json_int_t)o->generation,
-		"annotations", annotations_to_save(object), "spec", json_object_get(object, "spec"));
+	return json_pack("{ss ss s{ss ss sI so} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata",
+		"name", o->node_name, "uid", o->uid, "generation", generation, "annotations", annotations, "spec",
+		json_shared(spec));
+}
 
-	write_saved(o, saved);
+/* NULL if the status has no last good spec. */
+static json_t *saved_in_status(const struct config_object *o)
+{
+	const json_t *last_good = json_object_get(find_condition(o->status, CONDITION_ACCEPTED), STATUS_LAST_GOOD);
+	json_auto_t *spec = json_loads(text_at(last_good, SAVED_SPEC), 0, NULL);
+
+	if (!json_is_object(spec))
+		return NULL;
+	return make_saved(o, spec, json_integer_value(json_object_get(last_good, "generation")), json_object());
 }
 
 static int read_saved(const struct config_object *o, json_t **ret, struct err *err)
@@ -61,114 +73,111 @@ static int read_saved(const struct config_object *o, json_t **ret, struct err *e
 	return *ret ? 0 : err_set(err, ERR_INVALID, SAVED_FILE ": %s", where.text);
 }
 
-/* They keep their sections, by which they free what claims have. Returns whether something changes. */
-static bool disable_managers(const json_t *saved)
+/* They keep their sections, by which they free what claims have. */
+static void disable_managers(const json_t *saved)
 {
 	json_t *managers = json_object_get(json_object_get(saved, "spec"), "deviceManagerConfigs"), *section;
-	bool changed = false;
 	const char *name;
 
-	json_object_foreach (managers, name, section) {
-		changed |= json_is_true(json_object_get(section, "enabled"));
+	json_object_foreach (managers, name, section)
 		(void)json_object_set_new(section, "enabled", json_false());
-	}
-	return changed;
-}
-
-/* without_managers: the node's configuration was deleted, and that is saved, too. */
-static int load_saved(const struct config_object *o, bool without_managers, struct node_config *ret,
-	struct err *err)
-{
-	json_auto_t *saved = NULL;
-	json_t *long_form;
-
-	if (read_saved(o, &saved, err) < 0)
-		return -1;
-	if (without_managers && (long_form = config_long_form(saved))) {
-		json_decref(saved);
-		saved = long_form;
-	}
-	if (without_managers && disable_managers(saved))
-		write_saved(o, saved);
-	return config_decode(saved, NULL, o->node_name, ret, err);
 }
 
 /* --- accepting and refusing --------------------------------------------------------------- */
 
-static void use(struct config_object *o, struct node_config *config)
+/* Passes a configuration on, and saves it. Changes nothing if it is invalid. */
+static int use(struct config_object *o, const json_t *object, const json_t *saved, struct err *err)
 {
+	struct node_config config;
+	cleanup_free char *spec = NULL;
+
+	if (config_decode(object, NULL, o->node_name, &config, err) < 0)
+		return -1;
+	write_saved(o, saved);
+	spec = json_dumps(json_object_get(saved, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
+	json_decref(o->last_good);
+	o->last_good = json_pack("{sI ss}", "generation", json_integer_value(json_at(saved, "metadata", "generation")),
+		SAVED_SPEC, spec);
 	o->is_used = true;
 	o->is_idle = false;
-	o->owner->accepted(o->ctx, config);
+	o->owner->accepted(o->ctx, &config);
+	return 0;
+}
+
+static void log_unusable(const struct err *err)
+{
+	if (err->sys != ENOENT)
+		LOG(WARN, FIELDS(F("err", err->message)), "the saved configuration cannot be used");
 }
 
 void config_object_use_saved(struct config_object *o)
 {
-	struct node_config saved;
+	json_auto_t *saved = NULL;
 	struct err err;
 
-	if (load_saved(o, false, &saved, &err) == 0) {
+	if (read_saved(o, &saved, &err) == 0 && use(o, saved, saved, &err) == 0)
 		LOG(WARN, NO_FIELDS, "starting with the configuration that was accepted last");
-		use(o, &saved);
+	else
+		log_unusable(&err);
+}
+
+/* The saved configuration with the ranges and the addresses of Services that a refused object has. Another node may have got the
+ * ranges that the object no longer has. */
+static json_t *with_present_addresses(const json_t *saved, const json_t *refused)
+{
+	json_auto_t *newer = spec_with_address_pools(json_object_get(refused, "spec")),
+		    *older = spec_with_address_pools(json_object_get(saved, "spec"));
+	json_t *pools = address_pools_with_parts(json_object_get(older, "addressPools"), json_object_get(newer, "addressPools"));
+	json_t *result = json_deep_copy(saved);
+
+	(void)json_object_set_new(json_object_get(result, "metadata"), "annotations", annotations_to_save(refused, saved));
+	if (pools && json_object_set_new(older, "addressPools", pools) == 0)
+		(void)json_object_set(result, "spec", older);
+	return result;
+}
+
+static void fall_back(struct config_object *o, const json_t *refused)
+{
+	json_auto_t *saved = NULL, *updated = NULL;
+	const bool was_used = o->is_used;
+	struct err err;
+
+	if (read_saved(o, &saved, &err) < 0 && !(saved = saved_in_status(o))) {
+		log_unusable(&err);
 		return;
 	}
-	if (err.sys != ENOENT)
-		LOG(WARN, FIELDS(F("err", err.message)), "the saved configuration cannot be used");
-}
-
-static void refuse(struct config_object *o, const struct err *why)
-{
-	cleanup_free char *what = xasprintf("a valid " CONFIG_KIND ": %s", why->message);
-
-	o->refused = xstrdup(why->message);
-	LOG(ERROR, FIELDS(F("err", why->message)), "invalid configuration%s",
-		o->is_used ? "; the last accepted one stays in use" : "");
-	if (!o->is_used)
-		config_object_use_saved(o);
-	if (!o->is_used)
-		o->owner->waiting(o->ctx, what);
-}
-
-/* Puts the node's part of the ranges, and the addresses of Services, from a refused object into the accepted configuration. */
-static void take_parts(struct config_object *o, const json_t *refused)
-{
-	json_auto_t *saved = NULL;
-	struct node_config config;
-	json_t *spec, *pools;
-	struct err err;
-
-	if (!o->is_operators || !o->is_used || read_saved(o, &saved, &err) < 0)
-		return;
-	spec = json_object_get(saved, "spec");
-	pools = address_pools_with_parts(json_object_get(spec, "addressPools"),
-		json_object_get(json_object_get(refused, "spec"), "addressPools"));
-	if (!pools && str_equal(find_annotation(saved, ANNOTATION_SERVICES), find_annotation(refused, ANNOTATION_SERVICES)))
-		return;
-	(void)json_object_set_new(json_object_get(saved, "metadata"), "annotations", annotations_to_save(refused));
-	if ((pools && json_object_set_new(spec, "addressPools", pools) < 0) ||
-		config_decode(saved, NULL, o->node_name, &config, &err) < 0)
-		return;
-	write_saved(o, saved);
-	use(o, &config);
+	updated = with_present_addresses(saved, refused);
+	if (!json_equal(updated, saved))
+		(void)use(o, updated, updated, &err);
+	if (!o->is_used && use(o, saved, saved, &err) < 0)
+		log_unusable(&err);
+	if (o->is_used && !was_used)
+		LOG(WARN, NO_FIELDS, "starting with the configuration that was accepted last");
 }
 
 /* spec is taken. */
 static void check_spec(struct config_object *o, const json_t *object, char *spec)
 {
-	struct node_config config;
+	json_auto_t *saved = make_saved(o, json_object_get(object, "spec"), o->generation, annotations_to_save(object, object));
+	const bool was_used = o->is_used;
+	cleanup_free char *what = NULL;
 	struct err err;
 
 	free(o->spec);
 	o->spec = spec;
 	free(take_ptr(o->refused));
-	if (config_decode(object, NULL, o->node_name, &config, &err) < 0) {
-		refuse(o, &err);
-		take_parts(o, object);
+	if (use(o, object, saved, &err) == 0) {
+		LOG(INFO, NO_FIELDS, "network driver configuration %s", was_used ? "changed" : "found");
 		return;
 	}
-	LOG(INFO, NO_FIELDS, "network driver configuration %s", o->is_used ? "changed" : "found");
-	save(o, object);
-	use(o, &config);
+	o->refused = xstrdup(err.message);
+	LOG(ERROR, FIELDS(F("err", err.message)), "invalid configuration%s",
+		was_used ? "; the last accepted one stays in use" : "");
+	fall_back(o, object);
+	if (o->is_used)
+		return;
+	what = xasprintf("a valid " CONFIG_KIND ": %s", err.message);
+	o->owner->waiting(o->ctx, what);
 }
 
 /* --- hidden fields ------------------------------------------------------------------------ */
@@ -244,13 +253,30 @@ static void forget_object(struct config_object *o)
 {
 	free(take_ptr(o->uid));
 	free(take_ptr(o->spec));
-	free(take_ptr(o->created));
 	json_decref(take_ptr(o->shortages));
 	free(take_ptr(o->refused));
 	free(take_ptr(o->hidden));
 	set_fields(o, NULL);
 	json_decref(take_ptr(o->status));
 	ip_set_fini(&o->ranges);
+	ip_set_fini(&o->in_use);
+}
+
+/* A node that has never reported to this object uses no address, as far as the operator knows. */
+void config_object_take_status(struct config_object *o, const json_t *object)
+{
+	struct ip_span span;
+
+	json_decref(o->status);
+	o->status = json_deep_copy(json_object_get(object, "status"));
+	if (o->status && !json_object_get(o->status, STATUS_IN_USE))
+		return;
+	o->is_in_use_known = true;
+	ip_set_fini(&o->in_use);
+	JSON_FOR_EACH (text, json_object_get(o->status, STATUS_IN_USE))
+		if (json_is_string(text) && ip_span_parse(json_string_value(text), &span))
+			ip_set_append(&o->in_use, span);
+	ip_set_sort(&o->in_use);
 }
 
 static void take_object(struct config_object *o, const json_t *object)
@@ -259,8 +285,9 @@ static void take_object(struct config_object *o, const json_t *object)
 	const int64_t generation = json_integer_value(json_object_get(meta, "generation"));
 	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	const char *services = find_annotation(object, ANNOTATION_SERVICES);
+	const char *ranges = find_annotation(object, ANNOTATION_RANGES);
 	cleanup_free char *text = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
-	cleanup_free char *spec = xasprintf("%s%s", text ? text : "", services ? services : "");
+	cleanup_free char *spec = xasprintf("%s%s%s", text ? text : "", services ? services : "", ranges ? ranges : "");
 
 	o->is_idle = false;
 	o->is_read = true;
@@ -271,11 +298,9 @@ static void take_object(struct config_object *o, const json_t *object)
 	o->epoch += o->generation != generation;
 	o->generation = generation;
 	o->is_operators = is_written_by_operator(object);
-	str_replace(&o->created, text_at(meta, "creationTimestamp"));
 	json_decref(o->shortages);
 	o->shortages = shortages ? json_loads(shortages, 0, NULL) : NULL;
-	json_decref(o->status);
-	o->status = json_deep_copy(json_object_get(object, "status"));
+	config_object_take_status(o, object);
 	if (check_fields(o, object))
 		return;
 	ip_set_fini(&o->ranges);
@@ -284,25 +309,36 @@ static void take_object(struct config_object *o, const json_t *object)
 		check_spec(o, object, take_ptr(spec));
 }
 
+/* The node's configuration was deleted, and that is saved, too. */
+static int use_without_managers(struct config_object *o, struct err *err)
+{
+	json_auto_t *saved = NULL, *long_form = NULL;
+
+	if (read_saved(o, &saved, err) < 0)
+		return -1;
+	long_form = config_long_form(saved);
+	if (!long_form)
+		long_form = json_incref(saved);
+	disable_managers(long_form);
+	return use(o, long_form, long_form, err);
+}
+
 static void missing(struct config_object *o)
 {
 	const bool was_there = o->uid || !o->is_read;
 	cleanup_free char *what = NULL;
-	struct node_config saved;
 	struct err err;
 
 	forget_object(o);
 	o->is_read = true;
 	if (o->is_used && !was_there)
 		return;
-	if (load_saved(o, true, &saved, &err) == 0) {
+	if (use_without_managers(o, &err) == 0) {
 		LOG(WARN, NO_FIELDS,
 			"the node's configuration was deleted; it offers no devices any more, and claims keep theirs");
-		use(o, &saved);
 		return;
 	}
-	if (err.sys != ENOENT)
-		LOG(WARN, FIELDS(F("err", err.message)), "the saved configuration cannot be used");
+	log_unusable(&err);
 	if (o->is_used)
 		return;
 	what = xasprintf("a " CONFIG_KIND " named %s", o->node_name);
@@ -320,8 +356,8 @@ char *config_object_note(const struct config_object *o)
 	if (o->hidden)
 		return explain_hidden(o);
 	if (o->refused)
-		return xasprintf("the node's " CONFIG_KIND " is invalid, and the last accepted one stays in use: %s",
-			o->refused);
+		return xasprintf("the node's " CONFIG_KIND " is invalid, and the last accepted one stays in use: %s [generation %lld is in force]",
+			o->refused, (long long)json_integer_value(json_object_get(o->last_good, "generation")));
 	return NULL;
 }
 
@@ -409,4 +445,5 @@ void config_object_close(struct config_object *o)
 void config_object_fini(struct config_object *o)
 {
 	forget_object(o);
+	json_decref(o->last_good);
 }

@@ -47,8 +47,7 @@ static void on_written(void *ctx, const struct kube_error *error, const json_t *
 	if (!error) {
 		r->attempts = 0;
 		free(take_ptr(r->trouble));
-		json_decref(r->object->status);
-		r->object->status = json_deep_copy(json_object_get(object, "status"));
+		config_object_take_status(r->object, object);
 		r->dropped |= r->sent & ~verdict_optional_members(r->object->status);
 		r->dropped_at = r->object->epoch;
 		config_status_changed(r);
@@ -137,7 +136,7 @@ static void look_again(struct config_status *r, const struct verdict *v, bool is
 static void look(struct config_status *r)
 {
 	const struct config_object *o = r->object;
-	struct verdict v = {.generation = o->generation, .fields = o->fields, .refused = o->refused};
+	struct verdict v = {.generation = o->generation, .fields = o->fields, .refused = o->refused, .last_good = o->last_good};
 	json_t *status = NULL;
 	bool settled;
 

@@ -676,6 +676,8 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	rc = decode_expanded(&src, ret, err) < 0 ? -1 : check_relations(&src, node_name, ret, err);
 	if (rc == 0)
 		read_service_addresses(&src, ret);
+	if (rc == 0 && find_annotation(root, ANNOTATION_RANGES))
+		ret->whole_ranges = json_loads(find_annotation(root, ANNOTATION_RANGES), 0, NULL);
 	json_decref(src.root);
 	if (rc == 0)
 		return 0;
@@ -752,6 +754,7 @@ int config_load(
 void config_fini(struct node_config *config)
 {
 	json_decref(config->sections);
+	json_decref(config->whole_ranges);
 	strlist_fini(&config->doubts);
 	strlist_fini(&config->service_addresses);
 	free(config->node_name);

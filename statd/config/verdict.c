@@ -87,6 +87,26 @@ static json_t *make_networks_condition(const struct verdict *v, const json_t *pr
 	return condition;
 }
 
+/* Returns NULL unless the spec itself is the cause. A daemon that restarts, or a node that shuts down, must not fail a deployment. */
+static json_t *make_stalled_condition(const struct verdict *v, const json_t *status, const json_t *present, int64_t now_ms)
+{
+	const json_t *before = find_condition(present, CONDITION_STALLED), *cause = NULL;
+	char now[RFC3339_SIZE];
+
+	if (v->refused)
+		cause = find_condition(status, CONDITION_ACCEPTED);
+	else if (v->is_stalled)
+		cause = find_condition(status, "Applied");
+	else if (status_lost_network(status) && !status_waits_for_daemon(status))
+		cause = find_condition(status, CONDITION_OFFERED);
+	if (!cause)
+		return NULL;
+	return json_pack("{ss ss ss ss ss sI}", "type", CONDITION_STALLED, "status", "True", "reason", text_at(cause, "reason"),
+		"message", text_at(cause, "message"), "lastTransitionTime",
+		before ? text_at(before, "lastTransitionTime") : rfc3339_format(now_ms, false, now), "observedGeneration",
+		(json_int_t)v->generation);
+}
+
 /* The members that older CRDs lack, with their conditions. */
 static const struct {
 	const char *condition, *name;
@@ -97,6 +117,7 @@ static const struct {
 	{CONDITION_OFFERED, CONDITION_NETWORKS},
 	{CONDITION_ACCEPTED, CONDITION_FIELDS},
 	{"Applied", CONDITION_LACKS},
+	{CONDITION_ACCEPTED, STATUS_LAST_GOOD},
 };
 
 static const json_t *owner_of_member(const json_t *status, size_t i)
@@ -126,11 +147,19 @@ void verdict_fini(struct verdict *v)
 	json_decref(v->settings_ids);
 }
 
+static char *describe_fallback(const json_t *last_good)
+{
+	if (!last_good)
+		return xstrdup("the node has accepted no earlier configuration, so no pod with a claim starts on it");
+	return xasprintf("the node continues with the last accepted configuration, generation %lld",
+		(long long)json_integer_value(json_object_get(last_good, "generation")));
+}
+
 json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t now_ms)
 {
 	const char *reason = v->refused ? VERDICT_NOT_ACCEPTED : v->reason;
-	const char *message = v->refused ? "the node continues with the last accepted configuration, if it has one"
-					 : v->message;
+	cleanup_free char *fallback = v->refused ? describe_fallback(v->last_good) : NULL;
+	const char *message = fallback ? fallback : v->message;
 	json_auto_t *status = json_pack("{sI s[oo]}", "observedGeneration", (json_int_t)v->generation,
 		"conditions",
 		make_condition(v, present, CONDITION_ACCEPTED, "Valid", v->refused ? "Invalid" : NULL,
@@ -140,6 +169,8 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 
 	if (v->fields)
 		(void)json_object_set(json_array_get(conditions, 0), CONDITION_FIELDS, v->fields);
+	if (v->last_good && strlen(text_at(v->last_good, SAVED_SPEC)) <= MAX_SAVED_SPEC)
+		(void)json_object_set(json_array_get(conditions, 0), STATUS_LAST_GOOD, v->last_good);
 	if (!v->refused && json_array_size(v->lacks) > 0)
 		(void)json_object_set(json_array_get(conditions, 1), CONDITION_LACKS, v->lacks);
 	if (v->overlap)
@@ -153,6 +184,7 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
 	(void)json_array_append_new(conditions, make_networks_condition(v, present, now_ms));
+	(void)json_array_append_new(conditions, make_stalled_condition(v, status, present, now_ms));
 	for (size_t i = 0; i < ARRAY_SIZE(optional_members); i++)
 		if (v->omitted & 1u << i)
 			(void)json_object_del((json_t *)(uintptr_t)owner_of_member(status, i), optional_members[i].name);

@@ -11,7 +11,8 @@
  * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
  * So is PoolsHaveDevices, while a pool takes no device of the node. NetworksOffered lists the node's networks.
  * For the operator the status also lists the addresses in use, and if it divides ranges of the node, the condition
- * PodsHaveAddresses reports whether a pod waits for one.
+ * PodsHaveAddresses reports whether a pod waits for one. Stalled, which Flux and Helm read, is present and true
+ * while the spec cannot be applied without an administrator.
  *
  * Pure functions of records.
  */
@@ -26,6 +27,7 @@ struct verdict {
 	int64_t generation;  /* metadata.generation of the spec that it is about */
 	json_t *fields;      /* own_fields_of() that spec; borrowed */
 	const char *refused; /* why it is not valid; NULL: it is */
+	json_t *last_good;   /* STATUS_LAST_GOOD, borrowed; NULL: the node has accepted no spec */
 	/* If it is not applied completely, the reason as one word, and the details, which the owner of
 	 * the verdict frees; both NULL: it is. */
 	const char *reason;
@@ -34,6 +36,7 @@ struct verdict {
 	/* Time alone may change this, as a process that starts; so it is reported only after a
 	 * while. */
 	bool may_pass;
+	bool is_stalled; /* a part of the spec needs a restart, a drain or a correction */
 	const char *overlap; /* with whose address ranges the node's overlap; NULL: nobody's */
 	char *empty_pools;   /* why they are, which the owner of the verdict frees; NULL: none is */
 	json_t *in_use;      /* addresses, which the owner of the verdict frees; NULL: not known */

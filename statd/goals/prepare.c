@@ -38,8 +38,10 @@
 #include "statd/state_machine/goal.h"
 #include "statd/goals/holder.h"
 #include "statd/allocations/monitor.h"
+#include "statd/goals/prepare_after_boot.h"
 #include "statd/goals/prepare_rows.h"
 #include "statd/steps/steps.h"
+#include "statd/upkeep/settle.h"
 
 #define FIRST_STEPS                                                                            \
 	(DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_HOLDER) |             \
@@ -269,13 +271,8 @@ static int make_plan(struct prepare *p, struct err *err)
 
 	plan_fini(plan);
 	rc = plan_make(&s->tables, &rules, &p->try.claim, p->ref.uid, plan, err);
-	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items) {
-		cleanup_buf struct buf key = BUF_INIT;
-
-		if (item->reuse && row_has_released_address(
-					   s, item->reuse, plan->claim->metadata->created))
-			strlist_add(&plan->stale, row_key(item->reuse, &key));
-	}
+	if (rc == 0)
+		rc = plan_review_after_boot(s, &rules, plan, err);
 	for (size_t i = 0; plan->stale.n == 0 && i < plan->warnings.n; i++) {
 		LOG(WARN, FIELDS(F("claim", p->ref.uid), F("err", plan->warnings.v[i])),
 			"a parameter of the claim is ignored");
@@ -326,8 +323,10 @@ static void choose(struct goal *g)
 	const struct address_pool_list *pools = &g->s->config.spec.address_pools;
 	const bool is_command = rpc_call_is_local(g->call);
 	struct err err;
-	const int rc = make_plan(p, &err);
+	int rc;
 
+	settle_take_absences(g);
+	rc = make_plan(p, &err);
 	if (!p->pod_uid) {
 		p->pod_uid = xstrdup(first_pod(&try->claim));
 		p->pod_name = *p->pod_uid
@@ -510,6 +509,7 @@ static void set_prepared(struct goal *g, struct allocation *a)
 
 	allocation_take(g, a, &row);
 	row.state.v = STATE_PREPARED;
+	row.pod_absent = (struct rec_bool){0};
 	row_end_loss(g, a, &row);
 	(void)allocation_put(g, a, &row);
 }
@@ -590,7 +590,13 @@ static void refuse(struct prepare *p, const struct err *why)
 
 static void undo_allocation(struct goal *g, struct allocation *a)
 {
-	if (a->before != STATE_PREPARING) {
+	/* a plugin gives another address only to a new row */
+	const bool stays_held =
+		!g->gets_other_address && !row_is_visiting(allocation_row(g, a));
+
+	if (a->is_from_boot && stays_held)
+		allocation_set_state(g, a, STATE_HELD);
+	if (a->is_from_boot ? stays_held : a->before != STATE_PREPARING) {
 		/* a held device that cannot be set up again is not ready */
 		if (a->has_failed && allocation_set_problem(g, a, &g->cause))
 			allocation_changes_status(a, STATUS_DELAY_MS);

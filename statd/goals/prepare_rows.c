@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "statd/plan/claim_identity.h"
+#include "statd/plan/claim_outdated.h"
 #include "statd/allocations/addresses.h"
 
 /* given: addresses that this call has given to other devices. */
@@ -108,17 +109,32 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 	return rc;
 }
 
+static bool needs_survey(
+	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
+{
+	return item->manager->moves_link && row_needs_attach(row) &&
+	       (row_address_pool(g->s, row) || config_interface(row->config)->addresses.n > 0);
+}
+
 static uint64_t steps_of_setup(
 	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
 {
-	const bool has_source = row_address_pool(g->s, row);
-	const bool has_link = item->manager->moves_link && row_needs_attach(row);
-
-	return DUE_IF(has_source, STEP_ADDRESS) |
-	       DUE_IF(has_link &&
-			       (has_source || config_interface(row->config)->addresses.n > 0),
-		       STEP_SURVEY) |
+	return DUE_IF(row_address_pool(g->s, row), STEP_ADDRESS) |
+	       DUE_IF(needs_survey(g, row, item), STEP_SURVEY) |
 	       DUE_IF(row->prepared->observe.v, STEP_OBSERVE) | DUE(STEP_SETUP);
+}
+
+/* Other hosts may have taken its addresses while the node was off. The attach asks for a lease again, and keeps it if no server
+ * answers; but on another parent, the lease may be of another network. */
+static void check_addresses_again(struct goal *g, struct allocation *a, struct alloc_row *row,
+	const struct plan_item *item)
+{
+	cleanup_free char *moved = row->leased ? row_outdated_parent(&g->s->tables, row) : NULL;
+
+	a->search = (struct address_search){.since_ms = now_ms()};
+	a->due |= DUE_IF(!row->leased && needs_survey(g, row, item), STEP_SURVEY);
+	if (moved)
+		config_learnt(row->config)->lease_end = (struct rec_int){0, true};
 }
 
 /* A device that an earlier goal has left unfinished is set up again, under its present key. */
@@ -166,7 +182,11 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 		a->due = DUE(STEP_RECOVER);
 	if (is_held && !row.not_restored.v)
 		row_set_problem(&row, NULL);
-	row.pod_absent = (struct rec_bool){0};
+	a->is_from_boot = row_is_from_boot(&row);
+	if (a->is_from_boot)
+		check_addresses_again(g, a, &row, item);
+	else
+		row.pod_absent = (struct rec_bool){0};
 	if (strcmp(row.pod_uid, plan->pod_uid) != 0) {
 		strlist_add(ret_pods, row.pod_uid);
 		row_set_pod(&row, plan->pod_uid, plan->pod_name);

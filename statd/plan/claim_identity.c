@@ -5,12 +5,15 @@
  */
 #include "statd/plan/claim_identity.h"
 
+#include <strings.h>
+
 #include "common/base/siphash.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
 
 #define MAC_MULTICAST 0x01u
 #define MAC_LOCAL     0x02u
+#define MAX_SIBLINGS  1024 /* ordinals that are tried */
 
 /* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
 char *device_identity_mac(const struct device_identity *identity)
@@ -75,6 +78,29 @@ static char *derive_mac(const struct plan *plan, const struct plan_rules *rules,
 		.pool = item->logical_pool,
 		.position = position_of(plan, tables, item),
 	});
+}
+
+char *row_sibling_with_mac(const struct alloc_row *row, const char *cluster_id, const char *mac)
+{
+	const int stem = (int)(strrchr(row->pod_name, '-') - row->pod_name);
+
+	for (unsigned ordinal = 0; cluster_id && row->logical_pool && ordinal < MAX_SIBLINGS;
+		ordinal++) {
+		cleanup_free char *name = xasprintf("%.*s-%u", stem, row->pod_name, ordinal);
+		cleanup_free char *derived = device_identity_mac(&(
+			const struct device_identity){
+			.cluster_id = cluster_id,
+			.namespace = row->claim_namespace,
+			.pod_name = name,
+			.pod_claim_name = row->pod_claim_name ? row->pod_claim_name : "",
+			.claim_name = "",
+			.pool = row->logical_pool,
+		});
+
+		if (strcasecmp(derived, mac) == 0)
+			return take_ptr(name);
+	}
+	return NULL;
 }
 
 /* After a forced deletion the earlier pod may still be ending. */

@@ -31,6 +31,11 @@ char *device_identity_mac(const struct device_identity *identity);
 int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 	const struct tables *tables, struct plan_item *item, struct err *err);
 
+/* For a pod whose name ends with an ordinal: the pod of its StatefulSet whose stable MAC address in the same pool this is. The caller
+ * frees the name; NULL if there is none. A node may not list claims, so it cannot look the address up. */
+char *row_sibling_with_mac(
+	const struct alloc_row *row, const char *cluster_id, const char *mac);
+
 /* The names by which the item gets an address of a range again. They are borrowed from the plan. */
 struct address_owner plan_address_owner(
 	const struct plan *plan, const struct plan_item *item, bool is_command);

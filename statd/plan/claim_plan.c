@@ -464,6 +464,8 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 	if (!row)
 		return refuse_missing(item, err);
 	item->manager = manager_type_parse(row->manager);
+	if (m->rules->is_anew)
+		return settle_item(m, item, row->device, err);
 	if (check_share(item->result, row->device, err) < 0 ||
 		check_no_overlap(m, at, row->device, err) < 0 ||
 		capacity_check(m->tables, m->plan, at, row->device, err) < 0)
@@ -496,7 +498,8 @@ static int make(struct making *m, struct err *err)
 	if (allocation_read_results(plan, m->rules, err) < 0)
 		return -1;
 	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_CLAIM, m->claim->metadata->uid)
-		take_row(plan, row);
+		if (!m->rules->is_anew)
+			take_row(plan, row);
 	plan_drop_changed_bonds(plan);
 	if ((!is_all_prepared(plan) || plan_has_new_monitor(plan, m->tables)) &&
 		allocation_read_configs(plan, m->rules, &m->configs, err) < 0)

@@ -98,7 +98,8 @@ static struct wish toward_prepared(
 		return leave(a);
 	if (goal->has_failed)
 		return nothing;
-	if (address.phase != PHASE_NONE && !listens)
+	/* a held device has its present parent only after the recovery */
+	if (address.phase != PHASE_NONE && !listens && !(a->due & DUE(STEP_RECOVER)))
 		return address;
 	if (setup.phase != PHASE_NONE)
 		return repeated(a, PHASE_SETUP, setup.step);
@@ -250,8 +251,8 @@ uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
 bool state_may_follow(enum allocation_state from, enum allocation_state to)
 {
 	static const unsigned followers[] = {
-		[STATE_HELD] = TO(PREPARED) | TO(ATTACHING) | TO(RELEASING),
-		[STATE_PREPARING] = TO(PREPARED) | TO(RELEASING),
+		[STATE_HELD] = TO(PREPARING) | TO(PREPARED) | TO(ATTACHING) | TO(RELEASING),
+		[STATE_PREPARING] = TO(PREPARED) | TO(RELEASING) | TO(HELD),
 		[STATE_PREPARED] = TO(ATTACHING) | TO(RELEASING) | TO(HELD),
 		[STATE_ATTACHING] = TO(ATTACHED) | TO(DETACHING) | TO(PREPARED) | TO(HELD),
 		[STATE_ATTACHED] = TO(ATTACHING) | TO(DETACHING),

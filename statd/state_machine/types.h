@@ -76,12 +76,13 @@ struct allocation {
 	struct address_search search;
 	struct rec_int filter_value; /* that the call under way gives its row */
 	bool has_failed;
-	bool is_new;     /* this goal has inserted the row */
-	bool is_touched; /* a manager may have changed the device */
-	bool can_stay;   /* its manager has refused to free it, and a recover would undo that */
-	bool was_there;  /* it may have been in the goal's sandbox before */
-	bool is_there;   /* its manager has attached it, or may still do so */
-	bool is_moved;   /* by this goal, so an undo detaches it */
+	bool is_new;       /* this goal has inserted the row */
+	bool is_from_boot; /* its prepare began with row_is_from_boot() */
+	bool is_touched;   /* a manager may have changed the device */
+	bool can_stay;  /* its manager has refused to free it, and a recover would undo that */
+	bool was_there; /* it may have been in the goal's sandbox before */
+	bool is_there;  /* its manager has attached it, or may still do so */
+	bool is_moved;  /* by this goal, so an undo detaches it */
 	bool is_kept_down;  /* by its attach, until STEP_UP */
 	bool is_recovered;  /* that is tried once */
 	bool is_repeating;  /* the last answer was unfinished */

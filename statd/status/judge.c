@@ -47,6 +47,7 @@ void judge_config(void *ctx, struct verdict *ret)
 	judge_networks(s, ret);
 	reconfigure_notes(s, &lacks);
 	n_lasting = lacks.n;
+	ret->is_stalled = n_lasting > 0;
 	/* A NodeConfig that was made by hand is meant for this very node, so all of it must work. */
 	judge_lacks_of_peers(s, s->cluster.object.is_operators ? &of_networks : &lacks, &lacks);
 	judge_examples(s, &of_networks);

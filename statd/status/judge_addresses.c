@@ -3,6 +3,8 @@
 
 #include "common/kube/objects/address_parts.h"
 #include "common/record/json_member.h"
+#include "statd/allocations/addresses.h"
+#include "statd/allocations/rows.h"
 
 #define LOOKUP_MS 10000 /* between two checks that a waiting claim still exists */
 
@@ -28,27 +30,16 @@ static void add_kept_ranges(const struct statd *s, struct ip_set *to)
 	}
 }
 
-static struct ip_set reported_in_use(const struct statd *s)
-{
-	struct ip_set reported = {0};
-	struct ip_span span;
-
-	JSON_FOR_EACH (text, json_object_get(s->cluster.object.status, STATUS_IN_USE))
-		if (json_is_string(text) && ip_span_parse(json_string_value(text), &span))
-			ip_set_append(&reported, span);
-	ip_set_sort(&reported);
-	return reported;
-}
-
 /* Whether addresses were only freed, and each in a part that has many unused ones. The operator must
  * learn of the last address at once: it holds the part of a deleted node that had any. */
 static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
 {
-	cleanup_ip_set struct ip_set reported = reported_in_use(s), freed = {0};
+	const struct ip_set *reported = &s->cluster.object.in_use;
+	cleanup_ip_set struct ip_set freed = {0};
 
-	if (in_use->n == 0 || ip_set_count_common(in_use, &reported) != ip_set_count(in_use))
+	if (in_use->n == 0 || ip_set_count_common(in_use, reported) != ip_set_count(in_use))
 		return false;
-	ip_set_add(&freed, &reported);
+	ip_set_add(&freed, reported);
 	ip_set_remove(&freed, in_use);
 	LIST_FOR_EACH (const struct address_pool, pool, &s->config.spec.address_pools.pools) {
 		cleanup_ip_set struct ip_set both = part_of(pool);
@@ -57,11 +48,22 @@ static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
 			cleanup_ip_set struct ip_set part = ip_set_of_family(&both, is_v6);
 
 			if (part_has_room(
-				    ip_set_count(&part), ip_set_count_common(&part, &reported)))
+				    ip_set_count(&part), ip_set_count_common(&part, reported)))
 				ip_set_remove(&freed, &part);
 		}
 	}
 	return freed.n == 0;
+}
+
+/* A pod from before the boot will not get these again. Listing them would take them from the node that has them now. */
+static void remove_lost_addresses(const struct statd *s, struct ip_set *in_use)
+{
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		cleanup_ip_set struct ip_set lost =
+			row_is_from_boot(row) ? row_lost_addresses(s, row) : (struct ip_set){0};
+
+		ip_set_remove(in_use, &lost);
+	}
 }
 
 /* The operator gives an address to another node if it is not in this list. So omit the list until all claims are known. */
@@ -73,6 +75,7 @@ static void judge_in_use(const struct statd *s, struct verdict *ret)
 	if (!s->ready || s->has_unreadable || s->broken.n > 0)
 		return;
 	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
+	remove_lost_addresses(s, &in_use);
 	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &in_use);
 	LIST_FOR_EACH (const struct address_want, want, &s->address_turns.wants)
 		ip_set_add(&in_use, &want->blocked);

@@ -239,6 +239,10 @@ void query_missing(const struct statd *s, struct lacks *missing)
 	if (records_check_space(&s->records, &err) < 0)
 		(void)lacks_add(missing, "no-space", NULL, NULL,
 			"%s, so no device can be prepared, repaired or freed", err.message);
+	if (s->cluster.health.failure)
+		(void)lacks_add(missing, "no-api-server", NULL, NULL,
+			"the node cannot use the API server, so no new pod with a claim starts; running pods keep their devices: %s",
+			s->cluster.health.failure);
 	if (!s->configured)
 		return;
 	for (int m = 0; manager_types[m]; m++)

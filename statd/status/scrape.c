@@ -43,6 +43,14 @@ static void put_ready(const struct scraping *to)
 		put(to, NULL, to->s->ready);
 }
 
+static void put_api_server(const struct scraping *to)
+{
+	const struct cluster *c = &to->s->cluster;
+
+	if (c->kube)
+		put(to, NULL, c->node_uid && !c->health.failure);
+}
+
 static void put_fields_hidden(const struct scraping *to)
 {
 	put(to, NULL, to->s->cluster.object.hidden != NULL);
@@ -276,6 +284,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_ready", METRIC_GAUGE, {0},
 			 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
 			.put = put_ready},
+		{{"netclaim_api_server_usable", METRIC_GAUGE, {0},
+			 "Whether the API server accepts statd's requests. It becomes 0 about 15 seconds after they began to fail. Absent without a cluster."},
+			.put = put_api_server},
 		{{"netclaim_config_fields_hidden", METRIC_GAUGE, {0},
 			 "Whether the API server hides fields of the node's configuration."},
 			.put = put_fields_hidden},

@@ -20,6 +20,8 @@
 #include "common/base/log.h"
 #include "statd/steps/address_doubt.h"
 #include "statd/allocations/addresses.h"
+#include "statd/cluster/cluster_id.h"
+#include "statd/plan/claim_identity.h"
 
 #define N_ROUNDS          4
 #define ROUNDS_OF_PREPARE 2 /* if the attach does the others */
@@ -153,11 +155,32 @@ static int take_conflict_of_lease(
 	return 1;
 }
 
+/* Says who has the address of a StatefulSet's pod, and what helps. The caller frees the text. */
+static char *describe_holder_of_ordinal(
+	const struct goal *g, const struct alloc_row *row, const char *mac)
+{
+	cleanup_free char *pod = row_sibling_with_mac(row, cluster_id(&g->s->cluster), mac);
+
+	if (!pod)
+		return xasprintf(
+			"the host %.*s has it. If the StatefulSet's range has changed, delete the pod that 'kubectl netclaim pods' shows with this address",
+			TAKEN_MAC_SIZE - 1, mac);
+	if (str_equal(pod, row->pod_name))
+		return xasprintf(
+			"the host %s has it, which is the earlier pod of this name. End that pod, or switch its node off",
+			mac);
+	return xasprintf("the host %s has it, which is pod %s. " CURE_OF_ORDINAL, mac, pod);
+}
+
 /* Returns 1 if the rounds begin anew, and -1 if the goal has failed. */
 static int take_conflict(struct goal *g, struct allocation *a, size_t i, const char *mac)
 {
 	const struct address_pool *pool = row_address_pool(g->s, allocation_row(g, a));
-	cleanup_free char *why = xasprintf("the host %.*s has it", TAKEN_MAC_SIZE - 1, mac);
+	cleanup_free char *why =
+		!address_is_static(g, a, i) &&
+				row_has_ordinal_address(g->s, allocation_row(g, a))
+			? describe_holder_of_ordinal(g, allocation_row(g, a), mac)
+			: xasprintf("the host %.*s has it", TAKEN_MAC_SIZE - 1, mac);
 	cleanup_free char *address = xstrdup(address_at(g, a, i));
 	struct err err;
 

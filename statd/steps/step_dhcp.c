@@ -120,6 +120,8 @@ static int enter(struct goal *g, struct allocation *a, int netns_fd, struct err 
 
 	if (sandbox_put(&g->s->sandboxes, sandbox_id, netns_fd, err) < 0)
 		return -1;
+	if (a->is_from_boot)
+		allocation_set_state(g, a, STATE_PREPARING);
 	set_sandbox(g, a, sandbox_id);
 	if (goal_record(g, err) == 0)
 		return 0;

@@ -166,11 +166,17 @@ static int skip_those_of_node(struct goal *g, struct allocation *a)
 	return n_skipped > 0;
 }
 
-/* Whether other hosts are asked for the address. A plugin may know its network, so only on request. */
-static bool is_asked_for(const struct address_pool *pool, bool is_static, bool is_near)
+/* Whether other hosts are asked for the address. A plugin may know its network, so only on request. No ledger has the
+ * addresses of a StatefulSet, so only the wire shows that a pod of another node still has one from an earlier range. */
+static bool is_asked_for(const struct alloc_row *row, const struct address_pool *pool,
+	const char *address, bool is_static, bool is_near)
 {
 	if (pool && pool->conflict_detection.set)
 		return pool->conflict_detection.v;
+	if (pool && !is_static &&
+		address_pool_range_of_pod(
+			pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
+		return true;
 	return is_near && (is_static || address_pool_has_ranges(pool));
 }
 
@@ -192,7 +198,7 @@ static void choose_questions(
 			return;
 		}
 		if (rc > 0 ||
-			!(is_asked_for(pool, is_static, is_near) ||
+			!(is_asked_for(row, pool, address_at(g, a, i), is_static, is_near) ||
 				(!is_static && taken_is_next_hop(&g->s->address_turns.taken,
 						       address_at(g, a, i)))))
 			continue;

@@ -44,6 +44,7 @@ static const struct {
 	[EVENT_NO_CARRIER] = {"NoCarrier", "Warning", "Verify"},
 	[EVENT_ROUTER_SILENT] = {"RouterSilent", "Warning", "Verify"},
 	[EVENT_NETWORK_RECOVERED] = {"NetworkRecovered", "Normal", "Verify"},
+	[EVENT_PLANNED_ANEW] = {"PlannedAnew", "Warning", "Prepare"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

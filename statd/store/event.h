@@ -58,6 +58,9 @@ enum event_reason {
 	EVENT_ROUTER_SILENT,
 	/* The pod has a carrier, a router or a lease again, or an address conflict or impairment is over. */
 	EVENT_NETWORK_RECOVERED,
+	/* After a reboot of the node, the pod's address or another setting that a running pod keeps no longer fits the
+	 * configuration. The device is set up as for a new pod. */
+	EVENT_PLANNED_ANEW,
 	EVENT_REASON_MAX
 };
 

@@ -7,6 +7,7 @@
 #include "common/base/siphash.h"
 #include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_outdated.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/leases.h"
 
@@ -123,13 +124,32 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 		kind == PROBLEM_FILTER ? EVENT_FILTER_FAILED : EVENT_DEVICE_OUTDATED, note);
 }
 
+/* Fails if the pod's address or link is no longer what its network gives. A held row is left to its prepare or attach. */
+static int check_what_is_kept(
+	const struct statd *s, const struct alloc_row *row, struct err *err)
+{
+	cleanup_free char *why = NULL;
+
+	if (row->state.v == STATE_HELD)
+		return 0;
+	why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
+	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */
+		why = row_outdated_child(&s->tables, row);
+	return why ? err_set(err, ERR_INVALID,
+			     "%s. A running pod keeps its address and its link: create the pod again.",
+			     why)
+		   : 0;
+}
+
 static void follow_parameters(struct goal *g, struct allocation *a, struct alloc_row *row)
 {
 	struct device_config config;
 	struct rec_int hash;
 	struct err err;
-	const int rc = follow_describe(&g->s->config.spec, row, &config, &err);
+	int rc = follow_describe(&g->s->config.spec, row, &config, &err);
 
+	if (rc == 0)
+		rc = check_what_is_kept(g->s, row, &err);
 	if (!rec_equal(&rec_device_config, &config, row->config)) {
 		follow_change(row, &config);
 		allocation_changes_status(a, STATUS_DELAY_MS);
@@ -170,6 +190,7 @@ bool row_is_behind(struct statd *s, const struct alloc_row *row)
 	if (!can_follow(s, row))
 		return false;
 	differs = follow_describe(&s->config.spec, row, &config, &err) < 0 ||
+		  check_what_is_kept(s, row, &err) < 0 ||
 		  !rec_equal(&rec_device_config, &config, row->config);
 	rec_fini(&rec_device_config, &config);
 	return differs || cluster_hash_of(s, row).v != row->cluster_hash.v;

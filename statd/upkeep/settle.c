@@ -16,6 +16,7 @@
 
 #include "common/base/log.h"
 #include "statd/allocations/addresses.h"
+#include "statd/plan/claim_outdated.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/leases.h"
@@ -84,17 +85,28 @@ static void report_interrupted(struct settle *st, const struct alloc_row *row)
 	event_claim(&st->goal.s->events, &ref, EVENT_LEFTOVER_FREED, note);
 }
 
+void settle_take_absences(struct goal *g)
+{
+	LIST_FOR_EACH (const struct strmap_entry, absence, &goal_claim(g)->absences) {
+		struct alloc_row row;
+
+		if (!row_take(g->s, absence->key, &row))
+			continue;
+		row.pod_absent =
+			(struct rec_bool){*absence->value != '\0', *absence->value != '\0'};
+		goal_claim(g)->is_record_due |= row_put(g->s, &row);
+	}
+	strmap_fini(&goal_claim(g)->absences);
+}
+
 static void take_news(struct goal *g, const char *key)
 {
-	const char *absence = strmap_get(&goal_claim(g)->absences, key);
 	struct allocation *a = goal_add(g, key, AIM_NONE);
 	struct alloc_row row;
 
 	if (goal_claim(g)->leases.n > 0)
 		lease_take_news(g, a);
 	allocation_take(g, a, &row);
-	if (absence)
-		row.pod_absent = (struct rec_bool){*absence != '\0', *absence != '\0'};
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	(void)allocation_put(g, a, &row);
@@ -180,6 +192,7 @@ static void choose(struct goal *g)
 	claim->settle = NULL;
 	if (g->s->stopping)
 		return;
+	settle_take_absences(g);
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid)
 		take_news(g, at->key);
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid)
@@ -190,7 +203,6 @@ static void choose(struct goal *g)
 	strlist_fini(&claim->suspects);
 	strlist_fini(&claim->orphans);
 	node_claim_drop_leases(claim);
-	strmap_fini(&claim->absences);
 }
 
 /* --- the end ------------------------------------------------------------------------------ */
@@ -304,6 +316,18 @@ void settle_descriptions(struct statd *s)
 	TABLE_FOR_EACH (at, s->tables.allocations)
 		if (row_is_behind(s, alloc_row_of(at)))
 			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(STEP_UPDATE);
+}
+
+void settle_parents(struct statd *s)
+{
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		cleanup_free char *why = row->state.v == STATE_ATTACHED
+						 ? row_outdated_child(&s->tables, row)
+						 : NULL;
+
+		if (why || problem_find(row, PROBLEM_OUTDATED))
+			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
+	}
 }
 
 /* A link also appears when statd has just detached it. Then its row names no sandbox any more when

@@ -14,12 +14,16 @@ void settle_after(struct goal *g);
 void settle_files(struct statd *s);
 /* An input of the descriptions has changed, or statd has started: brings all pods up to date (follow.h). */
 void settle_descriptions(struct statd *s);
+/* A manager has reported its devices: marks the pods whose parent is no longer that of their network. */
+void settle_parents(struct statd *s);
 /* The link of this row's device has appeared on the host. */
 void settle_appeared(struct statd *s, const struct table_row *at);
 /* Has the row of this key verified. */
 void settle_suspect(struct statd *s, const char *claim_uid, const char *key);
 /* The runtime has no sandbox of the row's pod, or has one. */
 void settle_absence(struct statd *s, const struct table_row *at, bool is_absent);
+/* Puts that news into the rows of the goal's claim. It may have arrived while the goal was running. */
+void settle_take_absences(struct goal *g);
 /* ipam-dhcp has lost a lease, or has it again. */
 void settle_lease(struct statd *s, const struct address_lost *news);
 /* The claim's object is deleted, or no longer of this node. */

@@ -101,7 +101,7 @@ static const struct taking {
 		"db-2"},
 	{.name = "ordinal in use",
 		LAN("'ranges': [" DB "]"),
-		"busy: address pool lan: pod db-0 waits for its address 10.0.0.5/24, which another device of this node or a gateway has",
+		"busy: address pool lan: pod db-0 waits for its address 10.0.0.5/24, which pod old has. " CURE_OF_ORDINAL,
 		"db-0",
 		.held = "range=10.0.0.5/24"},
 	{.name = "only ordinals",

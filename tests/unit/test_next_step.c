@@ -9,8 +9,8 @@
 
 /* An x for each state that may follow, in the order of the lines. */
 static const char *const transitions[N_STATES] = {
-	". . x x . . x", /* held */
-	". . x . . . x", /* preparing */
+	". x x x . . x", /* held */
+	"x . x . . . x", /* preparing */
 	"x . . x . . x", /* prepared */
 	"x . x . x x .", /* attaching */
 	". . . x . x .", /* attached */

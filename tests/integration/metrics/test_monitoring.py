@@ -48,6 +48,7 @@ HEALTHY = {
 TROUBLE = {
     "NetclaimDown": ({f"up{{{AT}}}": "0x90"}, 4, 6, {}),
     "NetclaimNotReady": ({f"netclaim_ready{{{AT}}}": "0x90"}, 4, 6, {}),
+    "NetclaimNoAPIServer": ({f"netclaim_api_server_usable{{{AT}}}": "0x90", f"netclaim_ready{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimNodeFieldsHidden": ({f"netclaim_config_fields_hidden{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimDaemonMissing": ({f'netclaim_daemon_connected{{{AT},daemon="netnsd"}}': "0x90"}, 4, 6,
                               {"daemon": "netnsd"}),
