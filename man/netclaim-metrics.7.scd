@@ -45,6 +45,10 @@ A metric whose text begins with "Whether" is 1 or 0.
 
 	*statctl status* shows what is missing. The metric is absent only if the node has no claims either.
 
+*netclaim_api_server_usable* (gauge)
+	Whether the API server accepts statd's requests. It becomes 0 about 15 seconds after they began to fail.
+	Absent without a cluster.
+
 *netclaim_config_fields_hidden* (gauge)
 	Whether the API server hides fields of the node's configuration.
 

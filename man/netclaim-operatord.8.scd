@@ -19,8 +19,8 @@ netclaim-operatord - make the configurations of nodes from those of groups of no
 *operatord* watches the CiliumNetworkDriverClusterConfigs of a cluster. Each selects nodes by
 their labels, and operatord maintains a CiliumNetworkDriverNodeConfig with its _spec.spec_ for
 each of these nodes. *netclaim-statd*(8) reads this object on the node. A ClusterConfig without
-a selector, or with an empty one, selects every node. The labels are those of the CiliumNodes if
-there are any when operatord starts, otherwise those of the Nodes.
+a selector, or with an empty one, selects every node. The labels are those of the Node. If there are
+CiliumNodes when operatord starts, a node also has the labels of its CiliumNode whose keys the Node lacks.
 
 A node belongs to one ClusterConfig: the oldest that selects it, or among equally old ClusterConfigs the
 first by name. If a ClusterConfig selects a node that belongs to another ClusterConfig, it applies to no node at all.
@@ -28,7 +28,8 @@ Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the co
 
 operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and the Event _Deleted_ or _Replaced_ report it. Do not
-run operatord beside an operator of Cilium whose network driver is enabled. An unselected node that has addresses
+run operatord beside an operator of Cilium whose network driver is enabled. A NodeConfig that is restored from a backup gets the annotation
+_netclaim-adopted_; by that write, the node knows that operatord manages the object. An unselected node that has addresses
 from operatord keeps a NodeConfig without pools and networks, until it reports that no pod uses them.
 
 operatord also compares all NodeConfigs with their ClusterConfigs every five minutes. While the selector of a ClusterConfig
@@ -56,15 +57,32 @@ addresses. A node that has lost a network by the change is counted neither there
 A node without a NodeConfig gets one at once. A change reaches *--max-unavailable* nodes at a
 time, and further nodes follow as these nodes report that they run it.
 
-The rollout stops if a node refuses the configuration, loses a network that it offered, or does not run the
-configuration within *--deadline*. It continues when that node runs the configuration, or when the
-ClusterConfig changes. Nodes with such problems are the first to get the next change.
+operatord first checks the spec with the code of *netclaim-statd*(8), for each combination of networks that a selected node would get.
+If it has a mistake, the rollout stops before it reaches a node.
+
+The rollout also stops if a node refuses the configuration, loses a network that it offered, or does not run the
+configuration within *--deadline*. _status.stopped_ names that node, so the rollout stays stopped while the node is off, and after it is deleted.
+The rollout continues when that node runs the configuration, when its labels select other networks, when the spec changes, or when the
+ClusterConfig's annotation _netclaim-retry_ gets a new value. Nodes with such problems are the first to get the next change.
+
+_status.lastGood_ has the last spec that all Ready nodes have run, if it has at most 512 KiB. While a rollout is stopped, these nodes get that spec,
+with their present part of the addresses:
+
+- A new node.
+- A node that has refused the change or lost a network by it, once it is not Ready or has rebooted. Until then it keeps the change, so that it can
+  still show that the change works. The annotation _netclaim-boot-id_ of its NodeConfig tells the boots apart.
+- A node that the rollout has not reached, if the change has taken addresses from one of its networks.
+
+A node on which the change works keeps it. A node that was off during a complete rollout gets the new spec, and has no fallback if it cannot run it.
+
+For the library kstatus, which Flux and Helm use, the ClusterConfig has the condition _Ready_. While _Ready_ is _False_, it also has one of these:
+_Reconciling_ while a change has not reached all Ready nodes, or _Stalled_ while an administrator must act.
 
 A node that cannot offer a new network does not stop the rollout. Neither does a node whose problems all existed
 before the change; the operator notes these in the NodeConfig's annotations _netclaim-lacked-before_ and _netclaim-lacked-codes_.
 While the _nodeSelector_ of a network is invalid, no node gets the change.
 
-A node that is not Ready does not count towards *--max-unavailable* and does not stop a change.
+A node that is not Ready does not count towards *--max-unavailable*, and stops a change only by its last report.
 It gets the change when another node runs it.
 
 Cilium's agent does not report whether it runs a configuration, and Cilium's CRD has no fields for such a report. If a node has
@@ -96,6 +114,8 @@ There are these exceptions:
 - A fixed address goes to the node whose pod waits for it, and leaves that node when no pod has it.
 - A node whose condition _Ready_ is _False_, as during a graceful shutdown, gives up its part, except with
   _addressesPerNode_. If _Ready_ is _Unknown_, the node cannot report, and keeps its part.
+- A node that is cordoned, or has the taint _ToBeDeletedByClusterAutoscaler_ or _karpenter.sh/disrupted_, also gives up its part, except
+  with _addressesPerNode_. It gets a part again while one of its pods waits for an address.
 
 No part has an _InternalIP_ or _ExternalIP_ from the status of any Node, selected or not. If a Node
 gets an address that is in a part, the address leaves that part; a pod that has it keeps it. Only the first 64 addresses
@@ -112,7 +132,8 @@ subnet, or its range is invalid, a node with the older spec keeps the part that 
 
 ## Moving an address to another node
 
-An address that leaves a node's part is _retired_ first. A pod that has a retired address keeps it. The address becomes
+An address that leaves a node's part is _retired_ first. A pod that has a retired address keeps it. It also keeps it over a reboot, if the address
+is among the network's whole ranges, which the annotation _netclaim-ranges_ of each NodeConfig lists. The address becomes
 free for other nodes in these cases:
 
 - The node runs a configuration without the address, and reports in _status.addressesInUse_ of its NodeConfig that no pod
@@ -437,7 +458,8 @@ refusal.
 	Whether a ClusterConfig applies to no node, because an older one has one of its nodes.
 
 *netclaim_operator_stopped*{config} (gauge)
-	Whether no further node gets a changed ClusterConfig, because one does not run it.
+	Whether no further node gets a changed ClusterConfig, because it has a mistake or a node does not run
+	it.
 
 *netclaim_operator_rollout*{config,reason} (gauge)
 	The reason of a ClusterConfig's condition RolledOut; always 1.
@@ -556,7 +578,7 @@ With *--network-status* operatord has the two process metrics, and the following
 	The daemon was stopped by a signal. With *--wait-applied*: the configuration is applied.
 
 *1*
-	Startup failed, or the CRD of the CiliumNodes was deleted. With *--wait-applied*: the
+	Startup failed. With *--wait-applied*: the
 	configuration is not applied.
 
 *2*

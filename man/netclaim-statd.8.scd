@@ -30,6 +30,9 @@ If the API server does not answer and the state directory is from the current bo
 from its records and its last configuration. It then attaches, detaches and frees devices as
 usual. It prepares new claims only when the API server answers again.
 
+If a request gets no answer, 401, 403 or a server error, statd asks for its configuration 15 seconds later. If that fails
+too, the node is degraded, and statd asks every 5 seconds until it succeeds.
+
 statd is ready when every device manager that the configuration enables has reported its
 devices. Only then does nrihookd register with the container runtime. Only one
 statd can run in a runtime directory.
@@ -364,6 +367,10 @@ _ParameterIgnored_ (Warning)
 
 	That happens with *--unknown-parameters*=_warn_, and for an unknown key in a pod's annotation of Multus.
 
+_PlannedAnew_ (Warning)
+	After a reboot of the node, the pod's address or another setting that a running pod keeps no longer fits
+	the configuration. The device is set up as for a new pod.
+
 _PrepareFailed_ (Warning)
 	The node could not prepare the claim, or has refused it. The claim gets the Event, which has the cause.
 
@@ -392,8 +399,10 @@ has that device or pool, the pod keeps the device, but statd no longer offers it
 the file of *--config* only at startup, so restart statd after you change that file.
 
 statd refuses a configuration with a mistake as a whole, and keeps using the last configuration
-that it accepted. It remembers that configuration across restarts, but not across a reboot. The
-status of the NodeConfig, the log and *statctl status* report the mistake.
+that it accepted. It keeps that configuration in its state directory for a restart, and in the member _lastGood_ of the
+condition *Accepted* for a reboot, if it has at most 512 KiB. Only the ranges come from the refused configuration, where they are valid
+and in the same subnets, because another node may have got the former addresses. The
+status of the NodeConfig, the log and *statctl status* report the mistake, and the generation that is in force.
 
 If somebody replaces netclaim's CRD with another CRD, the API server hides the fields that the
 other CRD does not define. statd then keeps the last complete configuration, also across a
@@ -456,16 +465,37 @@ The status can have these further conditions:
 	_False_ while a pod waits for an address from a range that the operator divides among
 	the nodes. The member _subnets_ names the affected subnets, and _waiting_ counts the
 	pods. A pod counts as waiting until it gets an address, is deleted, or has not asked for
-	three minutes. Even if a node refuses its configuration, it still uses the part of the
-	ranges that this configuration assigns to it.
+	three minutes.
 
 *NetworksOffered*
 	Lists the node's networks. It is _False_ while one of these networks has no device on
 	the node, or only devices with faults, or while its example pod fails.
 
+*Stalled*
+	_True_ while the configuration is invalid, has taken a network from the node, or has a part that needs a restart or a
+	correction. Flux and Helm read it.
+
 _observedGeneration_ is the _metadata.generation_ that the conditions refer to. Cilium's own CRD
 for the NodeConfig has no status. With that CRD, only the log and *statctl status* report these
 conditions.
+
+# AFTER A BOOT
+
+When the kubelet prepares a claim whose pod ran before the boot, statd plans the claim's parameters from the present configuration. If a new
+pod would be refused, so is this one, and its devices stay held. The number of devices and their capacity are not checked again.
+
+A device is freed and set up as for a new pod, with the Event _PlannedAnew_, in these cases:
+
+- An address is no longer in the ranges of its network, or is not that of the pod's ordinal, or the network has another source of addresses. An
+  address from an IPAM plugin is compared with the plugin's fields _subnet_ and _range_, if it has them.
+- An address is neither in the node's part nor in _status.addressesInUse_ of its NodeConfig, so the operator may have given it to another node.
+- The ranges have another prefix length or a further family.
+- The VLAN, the type, the mode of a macvlan, or a parameter that a running pod keeps has changed, see *netclaim*(5).
+
+The device then gets its old address again if the node may still give it out. Any other device keeps its MAC address and its addresses,
+which are probed as those of a new pod are. It follows a changed parent; its DHCP lease then counts only if a server confirms it.
+
+If the device's pool no longer exists, the device keeps its parameters. If it would have to be set up anew and has left its pool, the claim is refused.
 
 # EXAMPLE PODS
 

@@ -316,7 +316,7 @@ _discovery_ (boolean)
 
 _conflictDetection_ (boolean)
 	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
-	from DHCP, and for addresses in a subnet of the node.
+	from DHCP, of StatefulSets, and in a subnet of the node.
 
 _nodeLocal_ (boolean)
 	With _true_, each node has a network of its own: the operator does not divide the ranges, and an overlap
@@ -701,8 +701,8 @@ class. If two configurations have different limits for pools of the same name, b
 
 A prepared claim keeps its device and settings when the limits change, also after a restart. If the claim would
 now be refused, its pod gets the Event _OutsideLimits_, and the log and *statctl status* name it. This later check
-is not complete. After a reboot it covers only the namespace, the VLAN and the addresses. If a device has both static
-addresses and addresses from a pool or DHCP, the check covers at most the first static address.
+is not complete. If a device has both static addresses and addresses from a pool or DHCP, it covers at most the first static
+address. After a reboot of the node, the whole claim is checked again, and a pod outside the limits does not start.
 
 ## Attributes
 
@@ -789,7 +789,7 @@ _discovery_ (boolean)
 
 _conflictDetection_ (boolean)
 	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
-	from DHCP, and for addresses in a subnet of the node.
+	from DHCP, of StatefulSets, and in a subnet of the node.
 
 	See *Address conflicts*.
 
@@ -919,8 +919,8 @@ neighbor solicitation. _conflictDetection_ of the address pool chooses which add
 
 _not set_
 	The node probes those addresses of ranges that lie in one of the node's subnets. These are the subnets of the
-	node's addresses; for a /32 or /128 address, the subnet of a route on the same link. An address from DHCP is probed in
-	any subnet.
+	node's addresses; for a /32 or /128 address, the subnet of a route on the same link. An address from DHCP or from the
+	range of a StatefulSet is probed in any subnet.
 
 _true_
 	All addresses are probed. Outside the node's subnets, the pod's device sends the probe
@@ -2143,7 +2143,8 @@ functions* (such as the VLAN) and *Bonds*, and these parameters:
 - _interfaceSysctlIPv6.disable\_ipv6_
 - _interfaceSysctlIPv6.stable\_secret_
 
-A parameter that is removed gets the value that a new pod would have.
+A parameter that is removed gets the value that a new pod would have. A pod has the problem _outdated_ while its address, or the
+parent, VLAN, type or mode of its interface, is not what its network gives now. See also *AFTER A BOOT* in *netclaim-statd*(8).
 
 A route that is added later, also by the repair of a lost device, gets a higher metric than the route of another
 interface to the same destination. A new rule without a _priority_ may come before the rules of the pod's other
