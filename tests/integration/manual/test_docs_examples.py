@@ -33,6 +33,7 @@ CHART_KEYS = set(json.loads((ROOT / "k8s/values.schema.json").read_text())["prop
 # Parts of pods and workloads, and settings of Talos and Cilium.
 FOREIGN_KEYS = {"metadata", "spec", "resources", "containers", "initContainers", "volumes"}
 FOREIGN_KEYS |= {"securityContext", "machine", "bpf"}
+FOREIGN_KEYS |= {"resource.customizations.health.cilium.io_CiliumNetworkDriverClusterConfig"}
 
 
 def claim_with(parameters):

@@ -309,7 +309,9 @@ def test_routes_follow_in_the_family_whose_subnet_stays(node, had_ipv6):
         change(use, **fields(not had_ipv6, FAR[1:2]))
         wait_for(lambda: far_routes(use.pod) == {FAR[1]["destination"]})
         assert use.pod.ip("-6 route show fd00:2::/64") == before
-        assert bool(before) == had_ipv6 and not problems(node)
+        assert bool(before) == had_ipv6
+        # The pod's IPv6 address is of a range that the network no longer has.
+        assert bool(problems(node)) == had_ipv6
 
 
 @contextlib.contextmanager
