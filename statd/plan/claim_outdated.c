@@ -179,6 +179,14 @@ char *row_outdated_child(const struct tables *tables, const struct alloc_row *ro
 	return why ? why : row_outdated_link(tables, row);
 }
 
+bool row_runs_on_outdated_child(const struct tables *tables, const struct alloc_row *row)
+{
+	cleanup_free char *why =
+		row->state.v == STATE_ATTACHED ? row_outdated_child(tables, row) : NULL;
+
+	return why != NULL;
+}
+
 /* --- parameters --------------------------------------------------------------------------- */
 
 static void list_own_addresses(const struct device_config *config, struct strlist *to)

@@ -15,6 +15,7 @@
 #include "common/base/log.h"
 #include "common/record/check.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_outdated.h"
 #include "statd/upkeep/follow.h"
 
 static void tell(
@@ -204,6 +205,8 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 		 (verdict->link &&
 			 addresses_differ(allocation_row(g, a), &verdict->link->addresses)))
 		follow_node(g, a);
+	if (row_runs_on_outdated_child(&g->s->tables, allocation_row(g, a)))
+		a->claim->chores |= DUE(STEP_UPDATE);
 	sandbox_id = allocation_sandbox(g, a);
 	if (verdict->wants_watch.v && sandbox_id &&
 		sandbox_netns(&g->s->sandboxes, sandbox_id) >= 0)

@@ -318,15 +318,16 @@ void settle_descriptions(struct statd *s)
 			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(STEP_UPDATE);
 }
 
+/* The manager is asked first: a parent that has only got another name is the same. */
 void settle_parents(struct statd *s)
 {
-	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		cleanup_free char *why = row->state.v == STATE_ATTACHED
-						 ? row_outdated_child(&s->tables, row)
-						 : NULL;
+	TABLE_FOR_EACH (at, s->tables.allocations) {
+		const struct alloc_row *row = alloc_row_of(at);
 
-		if (why || problem_find(row, PROBLEM_OUTDATED))
+		if (problem_find(row, PROBLEM_OUTDATED))
 			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
+		else if (row_runs_on_outdated_child(&s->tables, row))
+			settle_suspect(s, row->claim_uid, at->key);
 	}
 }
 

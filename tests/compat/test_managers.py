@@ -20,8 +20,10 @@ from lan_node import (
     LanNode,
     addresses_of,
     annotate,
+    kinds,
     next_hop,
     pod_named,
+    power_off,
     way,
 )
 from node_builder import Use
@@ -106,6 +108,30 @@ def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, 
     assert node.records() == {}
     wait_for(lambda: not [*rundir.glob(f"cni/*/{address}"), *rundir.glob("ipam/*.json")])
     wait_for(lambda: not (server and server.given()), what="the release of the leases")
+
+
+@from_release("0.3.0")
+@pytest.mark.parametrize("source", ["ranges", "ipam", "dhcp"])
+def test_child_has_its_address_after_a_boot_into_this_build(procs, rundir, world, old, new, source):
+    """Only the claim's status is left. The address is not the first that a new pod would get."""
+    node = LanNode(procs, rundir, world)
+    first = {"rangeStart": "192.0.2.100"}
+    plugin = {"type": "host-local", "subnet": LAN_SUBNETS[0]} | first | node.plugin_state()
+    if source == "dhcp":
+        node.serve()
+    procs.build = old.build
+    node.start_on_lan(pool={source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]})
+    with node.claim(OF_POOL, 1):
+        use = node.claim(OF_POOL).__enter__()
+    before = addresses_of(use.pod)
+    power_off(node, use)
+    procs.build = new.build
+    node.restart(*(name for name in node.daemons if name != "draplugind"))
+    node.hook.call("pod.sync", {"pods": []})
+    world.peer.ip("neighbor flush all")
+    with use:
+        assert addresses_of(use.pod) == before and reaches(use.pod, ROUTER[0])
+        assert not kinds(node) and "as for a new pod" not in node.statd.log
 
 
 @from_release("0.4.0")

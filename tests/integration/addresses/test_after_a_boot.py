@@ -110,6 +110,21 @@ def test_mark_of_another_parent_goes_with_the_change(node):
     wait_for(lambda: not kinds(node), 10, "the end of the problem")
 
 
+def test_parent_that_is_renamed_is_the_same(node, world):
+    world.node.ip("link set eth1 address 02:00:00:00:aa:01")
+    use = started(node, ON_WIRE | {"parent": "02:00:00:00:aa:01"})
+    for command in "eth1 down", "eth1 name data0", "data0 up":
+        world.node.ip(f"link set {command}")
+    node.wait_parents(lan="data0")
+    assert source_seen(use.pod, world.peer, PEER[0]) == "10.8.0.100"
+    assert not kinds(node) and "create the pod again" not in node.statd.log
+    routes = [{"destination": "198.51.100.0/24", "gateway": PEER[0]}]
+    change(node, use, ON_WIRE | {"parent": "data0", "routes": routes})
+    wait_for(lambda: "198.51.100.0/24" in use.pod.ip("route"), 10, "the new route")
+    assert source_seen(use.pod, world.peer, PEER[0]) == "10.8.0.100"
+    assert not kinds(node) and "create the pod again" not in node.statd.log
+
+
 @pytest.mark.parametrize(
     ("fields", "is_in_force"),
     [
