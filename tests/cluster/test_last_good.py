@@ -180,11 +180,11 @@ def test_fallback_has_no_former_addresses(played):
     played["a"].pods.clear()
     played.configure(LAN, REFUSED)
     played.wait_status("Stopped", "node a refuses")
-    played.start_pods("b", "lan", 35)
+    played.start_pods("b", "lan", 30)
     played.power_off("a")
     played.wait(lambda: not having(played, "refused"))
     played.set_reachable("a", True)
-    played.start_pods("a", "lan", 5)
+    played.start_pods("a", "lan", 3)
 
 
 def test_kstatus_follows_the_rollout(played, operator, kstatus):
