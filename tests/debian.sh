@@ -25,7 +25,7 @@ repository() {
 }
 
 # apt_open NAME SUITE...: sets the arrays apt and apt_cache to commands that see these suites
-# alone, their lists up to date. Fails if they cannot be had.
+# alone, their lists up to date. Fails if they cannot be had. The packages are for $apt_architecture, if that is set.
 apt_open() {
 	local dir=$cache/apt/$1 archive security suite from
 	shift
@@ -49,6 +49,8 @@ apt_open() {
 		-o Dir::State::Lists="$dir/lists" -o Dir::Cache="$dir/cache" -o APT::Sandbox::User=root
 		-o Acquire::Check-Valid-Until=false -o Acquire::Languages=none
 		-o APT::Update::Error-Mode=any)
+	[ -z "${apt_architecture:-}" ] ||
+		options+=(-o APT::Architecture="$apt_architecture" -o APT::Architectures="$apt_architecture" -o Dir::State::status=/dev/null)
 	apt=(apt-get -qq "${options[@]}")
 	apt_cache=(apt-cache "${options[@]}")
 	"${apt[@]}" update >&2

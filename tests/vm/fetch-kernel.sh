@@ -1,17 +1,18 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# fetch-kernel.sh DIR SUITE: the kernel of a Debian suite, unpacked into DIR/{vmlinuz,version,modules}.
-# The full amd64 flavour: the cloud one lacks 9p, igb and igbvf and boots no faster.
+# fetch-kernel.sh DIR SUITE [FLAVOUR]: the kernel of a Debian suite, unpacked into DIR/{vmlinuz,version,modules}.
+# FLAVOUR begins with its architecture. The default is the full amd64: the cloud one lacks 9p, igb and igbvf and boots no faster.
 set -euo pipefail
 # shellcheck source=../debian.sh
 . "$(dirname "$(realpath "$0")")/../debian.sh"
 
-dir=$(realpath -m "$1") suite=$2
+dir=$(realpath -m "$1") suite=$2 flavour=${3:-amd64}
+apt_architecture=${flavour%%-*}
 
-apt_open "kernel-$suite" "$suite" || cannot "no kernel: the package lists of $suite cannot be had"
-version=$("${apt_cache[@]}" depends linux-image-amd64 |
+apt_open "kernel-$suite-$apt_architecture" "$suite" || cannot "no kernel: the package lists of $suite cannot be had"
+version=$("${apt_cache[@]}" depends "linux-image-$flavour" |
 	sed -n 's/^ *Depends: linux-image-\([0-9].*\)/\1/p' | sort -V | tail -1)
-[ -n "$version" ] || cannot "no kernel: $suite has no linux-image-amd64"
+[ -n "$version" ] || cannot "no kernel: $suite has no linux-image-$flavour"
 [ "$(cat "$dir/version" 2>/dev/null)" != "$version" ] || exit 0
 
 say "fetching kernel $version (120 MB) ..."

@@ -1,18 +1,18 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# mkinitramfs.sh MODULES OUT.cpio INIT NAME...: an initramfs of busybox, INIT and the named modules.
+# mkinitramfs.sh MODULES OUT.cpio BUSYBOX INIT NAME...: an initramfs of a static BUSYBOX, INIT and the named modules.
 # MODULES is a kernel's module tree. What a module depends on comes along, and /lib/modules/order
 # lists all in the order in which to load them; that is quicker than depmod over the whole tree.
 # The archive is not compressed: unpacking takes longer than reading under emulation.
 set -euo pipefail
 
-tree=$1 out=$2 init=$3
-shift 3
+tree=$1 out=$2 busybox=$3 init=$4
+shift 4
 root=$(mktemp -d)
 trap 'rm -rf "$root"' EXIT
 
 mkdir -p "$root"/{bin,dev,lib/modules,lower,newroot,proc,rw,sys}
-cp /bin/busybox "$root/bin/busybox"
+cp "$busybox" "$root/bin/busybox"
 install -m 755 "$init" "$root/init"
 
 # name -> file, with the underscores that the kernel uses

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# vmrun.sh -k VMLINUZ -i INITRD [-t SECONDS] [-j JOBDIR] [-q QEMU_ARGS] CMDFILE
+# vmrun.sh -k VMLINUZ -i INITRD [-a ROOT] [-t SECONDS] [-j JOBDIR] [-q QEMU_ARGS] CMDFILE
 # Boots a VM whose root is this machine's / (read-only, with a tmpfs on top), runs CMDFILE in it with
 # bash, prints its output as it comes and ends with its status: 124 if it took longer than SECONDS,
 # 125 if the VM ended without telling one, 123 if the emulator failed, where another try helps: now and then a
@@ -8,15 +8,18 @@
 # serial.log, output.log and qemu.log are left in it. CMDFILE finds NETCLAIM_VM=1 and NETCLAIM_CACHE in its environment.
 # /tmp, /run and /dev are the VM's own, but the project, the cache and NETCLAIM_BUILD are seen in it
 # wherever they are. NETCLAIM_VM_PARAMETERS are more parameters of the kernel.
+# NETCLAIM_VM_ACCEL is QEMU's accelerator, such as kvm; by default QEMU emulates the processor.
+# With -a the VM is an arm64 machine, always emulated, and its root is the directory ROOT.
 set -euo pipefail
 # shellcheck source=../debian.sh
 . "$(dirname "$(realpath "$0")")/../debian.sh"
 
-kernel='' initrd='' seconds=300 job='' extra=()
-while getopts k:i:t:j:q: option; do
+kernel='' initrd='' seconds=300 job='' arm64_root='' extra=()
+while getopts k:i:a:t:j:q: option; do
 	case $option in
 	k) kernel=$OPTARG ;;
 	i) initrd=$OPTARG ;;
+	a) arm64_root=$(realpath "$OPTARG") ;;
 	t) seconds=$OPTARG ;;
 	j) job=$OPTARG ;;
 	q) read -ra more <<<"$OPTARG" && extra+=("${more[@]}") ;;
@@ -33,14 +36,19 @@ rm -f "$job/rc"
 cp "$1" "$job/cmd"
 # KVM must be asked for: inside another VM /dev/kvm may be there and not work
 accel=${NETCLAIM_VM_ACCEL:-tcg,thread=multi}
+machine=(qemu-system-x86_64 -M "q35,kernel-irqchip=split" -cpu max) console=ttyS0
+if [ -n "$arm64_root" ]; then
+	# the processor of a Raspberry Pi 5
+	machine=(qemu-system-aarch64 -M "virt,gic-version=3" -cpu cortex-a76) console=ttyAMA0 accel=tcg,thread=multi
+fi
 
-# Directories that the VM's own mounts would hide; its init makes them appear.
+# Directories that the VM's own mounts would hide, or that its own root lacks; its init makes them appear.
 root=$(realpath "$(dirname "$(realpath "$0")")/../..")
 hidden=()
 show() {
 	local path known
 	path=$(realpath -m "$1")
-	[[ $path =~ ^/(tmp|run|dev)/ ]] || return 0
+	[[ -n $arm64_root || $path =~ ^/(tmp|run|dev)/ ]] || return 0
 	for known in ${hidden[@]+"${hidden[@]}"}; do
 		[[ $path/ != "$known"/* ]] || return 0
 	done
@@ -56,6 +64,7 @@ show "$cache"
 
 # what the kernel does not know it hands to its init as environment
 environment="NETCLAIM_VM=1 NETCLAIM_CACHE=$cache"
+[ -z "$arm64_root" ] || environment+=" NETCLAIM_ROOT=$arm64_root"
 [ ${#hidden[@]} = 0 ] || environment+=" NETCLAIM_SHOWN=$(IFS=:; echo "${hidden[*]}")"
 say "booting kernel $(basename "$initrd" .cpio | cut -d- -f2-), ${accel%%,*}, at most $seconds s ..."
 # Says every half minute that nothing was printed yet, and ends the VM when nothing is printed for minutes and its kernel has not
@@ -81,13 +90,13 @@ watcher=$!
 status=0
 # Without huge pages: khugepaged has the lowest priority, and while other tasks keep it from running in the middle of its work, mounts
 # and control groups wait for it, half a minute each.
-parameters="console=ttyS0 panic=-1 quiet mitigations=off no_timer_check intel_iommu=on random.trust_cpu=on transparent_hugepage=never"
+parameters="console=$console panic=-1 quiet mitigations=off no_timer_check intel_iommu=on random.trust_cpu=on transparent_hugepage=never"
 parameters+=" init_on_alloc=0" # clearing each page is slow under emulation
 # Before other work on this machine: an emulated processor that waits for a real one loses time. The scheduler first divides the
 # processors among sessions (sched_autogroup_enabled), so nice alone has no effect on other sessions.
 [ "$(ps -o sid= $$ | tr -d ' ')" != $$ ] || echo -10 2>/dev/null >"/proc/$$/autogroup" || true
-timeout --foreground "$seconds" nice -n -10 qemu-system-x86_64 -nodefaults -no-user-config -display none -no-reboot \
-	-monitor none -accel "$accel" -M q35,kernel-irqchip=split -cpu max -smp 2 -m 2G \
+timeout --foreground "$seconds" nice -n -10 "${machine[@]}" -nodefaults -no-user-config -display none -no-reboot \
+	-monitor none -accel "$accel" -smp 2 -m 2G \
 	-kernel "$kernel" -initrd "$initrd" \
 	-append "$parameters ${NETCLAIM_VM_PARAMETERS:-} $environment" \
 	-serial file:"$job/serial.log" \
