@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""How the unit tests for arm64 run under qemu-user, and which of them cannot."""
+"""The tests for arm64: unit tests run under qemu-user, and a selection of the others in a VM."""
 
 import fnmatch
 
@@ -44,6 +44,32 @@ LACKS = {
     ],
     "ioctls for namespaces": ["test_netns:descriptors:*"],
 }
+
+# What runs in the VM, as file of integration/ -> tests. Each daemon does its work at least once,
+# because a system call that its filter lacks fails only when it is made.
+IN_VM = {
+    "isolation/test_privileges.py": ["test_a_process_that_was_taken_over"],
+    "networks/test_networks.py": ["test_macvlan_on_the_uplink", "test_dhcp"],
+    "networks/test_network_test.py": ["test_healthy_networks"],
+    "networks/test_plan.py": ["test_plan_and_statd_name_the_same_cause[sysctl]"],
+    "macvlan/test_children.py": ["test_dhcp", "test_command_sees_its_own_network"],
+    "filters/test_filters.py": [
+        "test_connection_must_pass_pool_and_claim",
+        "test_dhcp_and_slaac_under_deny_all[macvlan]",
+    ],
+    "addresses/test_address_plugin.py": ["test_host_local"],
+    "dummy/test_dmgr_dummy.py": ["test_dummy_links"],
+    "sriov/test_adapters.py": ["test_the_seeds_claim[mlx5]"],
+    "dpdk/test_binding.py": ["test_bound_and_restored[mlx5]"],
+    "queues/test_dedicated_queues.py": ["test_port_of_a_container"],
+    "kubelet/test_draplugind.py": ["test_prepares_and_unprepares_a_claim"],
+    "runtime/test_nrihookd.py": ["test_pod", "test_pod_that_the_record_names"],
+    "metrics/test_metrics.py": ["test_requests_to_the_api_server"],
+    "chart/test_probes_over_ipv6.py": ["test_operator_answers_the_kubelet_in_both_families"],
+    "api-server/test_kube.py": ["test_http2", "test_a_name_of_a_name_server"],
+}
+# the programs of the build that these tests need besides netclaim's
+TOOLS = ("tests/lib/attempts", "tests/cluster/kubetool")
 
 
 def why_not(test):

@@ -8,6 +8,7 @@ one more shard.
 import dataclasses
 import functools
 
+import emulated
 import suites
 from lib import tiers
 from suites import ARM64, ASAN, BUILD, FUZZ, OLDEST
@@ -21,6 +22,7 @@ WITH_BUILDAH, WITH_DOCKER = "test_containerfile", "test_docker_build"
 PROGRAMS = "integration/programs"
 NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
 WALKS = ("model", "attack", "crash")
+TOOLS = [ARM64.relative_to(suites.ROOT) / name for name in emulated.TOOLS]
 NO_WALKS = tuple(name for name in suites.DIRECTORIES if name not in WALKS)
 
 
@@ -127,6 +129,15 @@ PARTS = {
                 suite("vm-no-ipv6", suites.vm_without_ipv6),
                 suite("vm-netdevsim", suites.vm_with_netdevsim),
                 suite("vm-local", suites.vm_with_local_cluster),
+            ]
+        ],
+    ),
+    "arm64": Part(
+        "every daemon and real packets on an arm64 kernel with 16 KiB pages",
+        [
+            [
+                suite("arm64-vm-build", suites.on_amd64(suites.arm64_build), ARM64, goals=TOOLS),
+                suite("arm64-vm", suites.on_amd64(suites.vm_on_arm64), ARM64),
             ]
         ],
     ),

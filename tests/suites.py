@@ -303,12 +303,12 @@ def on_amd64(function):
     return suite_on_amd64
 
 
-def arm64_build(suite, build):
+def arm64_build(suite, build, goals=("units",)):
     log = directory_of(f"{suite}-packages") / "output.log"
     status = run([*MAKE, "ARCH=arm64", "test-all-deps", "cross-deps", "-j1"], log, BUILD_SECONDS)
     if status != 0:
         return [Result(suite, "packages", FAILED, how_it_ended(status))]
-    return build_with("ARCH=arm64", "all", "units")(suite, build)
+    return build_with("ARCH=arm64", "all", *goals)(suite, build)
 
 
 def builds(suite, build, nodes=(), select=()):
@@ -488,6 +488,16 @@ def vm_without_ipv6(suite, build, nodes=()):
 def vm_with_netdevsim(suite, build, nodes=()):
     """A physical function with more virtual functions than a current kernel simulates."""
     return in_vm(suite, build, nodes or ["tests/vm/many_functions.py"], options=["--netdevsim"])
+
+
+def vm_on_arm64(suite, build, nodes=()):
+    """The daemons, with their system call filters, on an arm64 kernel."""
+    tests = [
+        f"integration/{file}::{test}" for file, names in emulated.IN_VM.items() for test in names
+    ]
+    tests = ["vm/on_arm64.py", *tests]
+    files_with(build, (), tests)  # compiles them, which would take minutes in the VM
+    return in_vm(suite, build, nodes or [f"tests/{test}" for test in tests], options=["--arm64"])
 
 
 def vm_with_local_cluster(suite, build, nodes=()):
