@@ -59,9 +59,9 @@ class PlanningNode(Machine):
         assert done.returncode in (0, 4), done.stderr
         return {network["name"]: network for network in json.loads(done.stdout)["networks"]}
 
-    def start_pod(self, network):
+    def start_pod(self, network, *more):
         """Runs a command with a device of the network, as a pod without parameters."""
-        options = "--statd-user", STATD_USER, "--quiet", "--network", network
+        options = "--statd-user", STATD_USER, "--quiet", "--network", network, *more
         return self.on_host("netclaim-run", *options, "--", "true")
 
     def why_unavailable(self, network):

@@ -315,11 +315,14 @@ def test_pod_starts_if_and_only_if_the_plan_accepts_its_network(node, seed):
     node.start(*networks)
     for network in networks:
         name = network["name"]
-        if planned[name]["result"] == "bad":  # after a boot, a node first waits for a carrier
+        is_bad = planned[name]["result"] == "bad"
+        if is_bad:  # after a boot, a node first waits for a carrier
             node.wait_unavailable(name)
-        done = node.start_pod(name)
+        # netclaim-run repeats a refused request until its time is over, but awaits the last answer
+        done = node.start_pod(name, *(["--wait", "2"] if is_bad else []))
         said = f"{network}\nplan: {planned[name]['nodes']}\npod: {done.stderr}"
         assert planned[name]["result"] == ("bad" if done.returncode else "good"), said
+        assert "cannot reach statd" not in done.stderr, said
         if not done.returncode:
             assert node.why_unavailable(name) is None, said
 
