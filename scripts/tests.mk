@@ -98,15 +98,21 @@ $(BENCH): $(COMMON)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--start-group $(filter %.a,$^) -Wl,--end-group \
 		$(LIBS_everything)
 
+# The commands of the linters. tests/lint.py keeps a file's result while they stay the same.
+TIDY = clang-tidy --quiet $< -- $(CPPFLAGS) -std=c11
+SYNTAX = $(CC) $(CPPFLAGS) $(ALL_CFLAGS) -Werror -fsyntax-only
+print-TIDY print-SYNTAX: print-%:
+	@:$(info $($*))
+
 # The result of clang-tidy is valid as long as the object: both depend on the same files.
 $(O)/obj/%.tidy: %.c $(O)/obj/%.o .clang-tidy
 	$(call say,TIDY)
-	$(Q)clang-tidy --quiet $< -- $(CPPFLAGS) -std=c11 2>/dev/null
+	$(Q)$(TIDY) 2>/dev/null
 	@touch $@
 
 # compiler warnings for the C files FILES, without output files
 syntax: $(PB_H)
-	$(Q)printf '%s\n' $(FILES) | xargs -rP$(JOBS) -n8 $(CC) $(CPPFLAGS) $(ALL_CFLAGS) -Werror -fsyntax-only
+	$(Q)printf '%s\n' $(FILES) | xargs -rP$(JOBS) -n8 $(SYNTAX)
 
 # --- targets ---------------------------------------------------------------------------------------
 

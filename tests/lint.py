@@ -104,12 +104,18 @@ def cache():
     return tools.cache() / "lint"
 
 
-def unless_passed(tool, settings, names, check):
+def command_of(variable, *settings):
+    """A command of scripts/tests.mk with all its flags, the same in any checkout."""
+    argv = ["make", "-s", "--no-print-directory", "WERROR=1", *settings, f"print-{variable}"]
+    return subprocess.run(argv, cwd=ROOT, check=True, capture_output=True).stdout.replace(bytes(ROOT), b".")
+
+
+def unless_passed(tool, settings, names, check, command=b""):
     """Calls check with those of the C files that have not passed this tool before, in any checkout. A result holds while
-    the file, the headers that it includes, its object, the tool's version and the files of its settings stay the same."""
+    the file, the headers that it includes, its object, the tool's version, its command and the files of its settings stay the same."""
     objects = {name: RELEASE / "obj" / pathlib.Path(name).with_suffix(".o") for name in names}
-    common = subprocess.run([tool, "--version"], check=True, capture_output=True).stdout
-    common += b"".join((ROOT / name).read_bytes() for name in ("Makefile", "tests/lint.py", *settings))
+    common = subprocess.run([tool, "--version"], check=True, capture_output=True).stdout + command
+    common += b"".join((ROOT / name).read_bytes() for name in ("tests/lint.py", *settings))
 
     def stamp_of(name):
         """None for a file that the release build does not compile: its headers are not known."""
@@ -295,7 +301,8 @@ def gcc(_files):
 
 def clang(files):
     """The other compiler's warnings."""
-    return unless_passed("clang", [], c_files(files), lambda names: make("CC=clang", "syntax", f"FILES={' '.join(names)}"))
+    return unless_passed("clang", [], c_files(files), lambda names: make("CC=clang", "syntax", f"FILES={' '.join(names)}"),
+                         command_of("SYNTAX", "CC=clang"))
 
 
 def hardening(_files):
@@ -341,7 +348,7 @@ def cppcheck(files):
 
 def clang_tidy(files):
     return unless_passed("clang-tidy", [".clang-tidy"], c_files(files, is_product), lambda names: make(
-        "BUILD=release", *(f"build/release/obj/{name.removesuffix('.c')}.tidy" for name in names)))
+        "BUILD=release", *(f"build/release/obj/{name.removesuffix('.c')}.tidy" for name in names)), command_of("TIDY", "BUILD=release"))
 
 
 CHECKS = (

@@ -7,6 +7,7 @@ import subprocess
 
 import pytest
 
+import lint
 from procs import ROOT
 
 MAKEFILE = "build/release/obj/%.o: %.c\n\tmkdir -p $(@D)\n\tgcc -MMD -c -o $@ $<\n"
@@ -123,10 +124,10 @@ def test_result_is_kept_until_an_input_changes(project, monkeypatch):
     names = ["tool/main.c", "tool/new.c"]
     assert project.problems("circles") == ""  # builds the objects
 
-    def checked(*problems):
+    def checked(*problems, command=b""):
         asked = []
         found = project.lint.unless_passed(
-            "gcc", ["settings"], names, lambda due: asked.extend(due) or list(problems)
+            "gcc", ["settings"], names, lambda due: asked.extend(due) or list(problems), command
         )
         assert found == list(problems)
         return asked
@@ -138,6 +139,16 @@ def test_result_is_kept_until_an_input_changes(project, monkeypatch):
     assert checked() == ["tool/new.c"]
     project.write("settings", "stricter")
     assert checked() == names
+    project.write("Makefile", f"# a comment\n{MAKEFILE}")
+    assert checked() == []
+    assert checked(command=b"gcc -Wmore") == names
+
+
+@pytest.mark.parametrize("variable", ["TIDY", "SYNTAX"])
+def test_command_of_a_linter_has_the_flags_and_not_the_checkout(variable):
+    command = lint.command_of(variable)
+    assert b"-D_GNU_SOURCE" in command and bytes(ROOT) not in command
+    assert lint.command_of(variable, "CPPFLAGS=-DMORE") != command
 
 
 @pytest.mark.parametrize(
