@@ -5,10 +5,11 @@
 #	make demo-cluster  the same in a cluster of two nodes on this machine (root); DEMO_ARGS=--keep leaves it up
 #	make test       install the dependencies, run the unit and integration tests (root)
 #	make check      the same, then the linters, and every feature once in a cluster, in a VM and against the releases (root)
-#	make check-all  the same, then all parts of the second tier; continues an interrupted run (root, up to six hours more)
+#	make check-all  the same, then all parts of the second tier; skips those that have passed with the same inputs (root, up to six hours more)
 #	make check-part PART=NAME  run one part of the second tier (root, up to half an hour)
+#	make check-lane LANE=NAME  run one lane of make check (root); make check-lanes then reports all lanes together
 #	make check-feature FEATURE=NAME  run the tests of one feature, of both tiers (root)
-#	make check-list list the parts and the features
+#	make check-list list the parts, the lanes and the features
 #	make manifests  write the generated files: k8s/crds, the chart's schema, docs/reference and the lists in the manual pages
 #	make format     format the new C and Python files
 #	make quick      lint the files that differ from BASE=HEAD, run unit and most integration tests (root, three minutes)
@@ -121,7 +122,7 @@ LDFLAGS_fuzz := -fsanitize=address,undefined
 
 # Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
 PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects mutants deps test-deps test check check-all check-part check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
+NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects mutants deps test-deps test check check-all check-part check-lane check-lanes check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
 $(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))

@@ -127,7 +127,7 @@ test-all-deps: test-deps
 BASE := HEAD
 
 # Any checkout reuses the objects of another. They do not have its path, because of -ffile-prefix-map.
-test check check-all check-part check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
+test check check-all check-part check-lane check-feature quick: export COMPILER_CACHE := env CCACHE_DIR=$(CACHE)/ccache CCACHE_MAXSIZE=2G CCACHE_NOHASHDIR=1 ccache
 
 test:
 	scripts/packages.sh integration
@@ -140,15 +140,20 @@ check: TEST_OPTIONS := --before-check
 check: WERROR := 1
 check: test
 DEPS_check := test-deps
+DEPS_check-lane := test-deps
 RUN_check := check
 RUN_check-all := all
 RUN_check-part = --part $(or $(PART),$(error name a part, as in PART=walks; "make check-list" shows all))
+RUN_check-lane = --lane $(or $(LANE),$(error name a lane, as in LANE=vm; "make check-list" shows all))
 RUN_check-feature = --feature '$(or $(FEATURE),$(error name a feature, as in FEATURE=dhcp; "make check-list" shows all))'
-check check-all check-part check-feature:
+check check-all check-part check-lane check-feature:
 	+$(MAKE) --no-print-directory $(or $(DEPS_$@),test-all-deps)
 	@tests/run --dry-run $(RUN_$@)
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
 	tests/run $(RUN_$@)
+
+check-lanes:
+	tests/run --join-lanes
 
 check-list:
 	@tests/run --list $(or $(FORMAT),text)
@@ -202,6 +207,6 @@ bench: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all benches
 	NETCLAIM_BUILD=$(O) tests/bench/bench.py $(BENCH_ARGS)
 
-.PHONY: attackwalk bench benches check check-all check-feature check-list check-part clustertest crashwalk e2e \
-	e2e-short fuzz fuzzers integration lint localtest matrix modelwalk modelwalk-defects mutants quick syntax test \
-	test-all-deps test-deps unit unit-deps units vmtest
+.PHONY: attackwalk bench benches check check-all check-feature check-lane check-lanes check-list check-part clustertest \
+	crashwalk e2e e2e-short fuzz fuzzers integration lint localtest matrix modelwalk modelwalk-defects mutants \
+	print-SYNTAX print-TIDY quick syntax test test-all-deps test-deps unit unit-deps units vmtest

@@ -31,6 +31,12 @@ class Part:
     summary: str
     lanes: list[list[tuple]]
     needs: tuple[str, ...] = ()  # keys of suites.FETCHED
+    # Whether inotify sees all that it reads of documents and test files: result_cache.py. It does
+    # not if a test reads them from git, through an overlay, or in a file that make has built.
+    is_watched: bool = False
+
+
+Watched = functools.partial(Part, is_watched=True)
 
 
 def suite(name, function, build=BUILD, **options):
@@ -67,8 +73,8 @@ PARTS = {
         [integration("integration-rest", NO_WALKS)],
         NODE,
     ),
-    "walks": Part("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
-    "programs": Part(
+    "walks": Watched("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
+    "programs": Watched(
         "real programs in pods of the CNI plugins and of netclaim, also in the VM",
         [
             [
@@ -78,7 +84,7 @@ PARTS = {
         ],
         ("programs", "vm"),
     ),
-    "cluster": Part(
+    "cluster": Watched(
         "long tests with an API server; kills and waiting pods under real kubelets",
         [
             [suite("cluster-rest", suites.cluster, select=REST)],
@@ -86,12 +92,12 @@ PARTS = {
         ],
         CLUSTER,
     ),
-    "connections": Part(
+    "connections": Watched(
         "the table of connections: both modes of kube-proxy, rp_filter, other networks, IPv6",
         [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
         CLUSTER,
     ),
-    "annotation": Part(
+    "annotation": Watched(
         "Multus's annotation with the first Kubernetes that has mutating policies",
         [
             [
@@ -105,7 +111,7 @@ PARTS = {
         ],
         CLUSTER,
     ),
-    "cluster-oldest": Part(
+    "cluster-oldest": Watched(
         "all tests of tests/cluster with the oldest Kubernetes",
         [[suite("cluster-oldest", suites.cluster, version=OLDEST, workers=suites.WORKERS)]],
         CLUSTER,
@@ -115,13 +121,13 @@ PARTS = {
         for name, shard in shards("asan", 2)
     },
     **{
-        name: Part(
+        name: Watched(
             f"real VFs, bonds, ipvlan, DPDK and RDMA in the VM ({shard[2:]})",
             [[suite(name, suites.vm, select=[*REST, shard, NO_PROGRAMS])]],
         )
         for name, shard in shards("vm", 3)
     },
-    "kernels": Part(
+    "kernels": Watched(
         "no Landlock, no IPv6, an older kernel with many VFs, cgroups v2",
         [
             [
@@ -132,7 +138,7 @@ PARTS = {
             ]
         ],
     ),
-    "arm64": Part(
+    "arm64": Watched(
         "every daemon and real packets on an arm64 kernel with 16 KiB pages",
         [
             [
@@ -141,17 +147,17 @@ PARTS = {
             ]
         ],
     ),
-    "e2e-short": Part(
+    "e2e-short": Watched(
         "emulated adapters under a real kubelet",
         [[suite("e2e-short", suites.e2e)]],
         ("containerd", "vm", "clients"),
     ),
-    "e2e-queues": Part(
+    "e2e-queues": Watched(
         "leased receive queues under a real kubelet",
         [[suite("e2e-queues", suites.e2e, tests=suites.TESTS / "e2e/test_leased_queues.py")]],
         ("containerd", "vm", "clients"),
     ),
-    "compilers": Part(
+    "compilers": Watched(
         "unit tests of the release build and of arm64; fuzz seeds with clang",
         [
             [

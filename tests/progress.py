@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The results of the parts that have ended, from which an interrupted run continues.
+"""Results that one command of `make check` leaves for the next: `make test`, or a lane.
 
-Results count only for the same source files. A failure is kept like any other result, so an
-interruption cannot hide it.
+Results count only for the same source files. A failure is kept like any other result, so that
+the next command reports it.
 """
 
 import dataclasses
@@ -16,7 +16,8 @@ from suites import Result
 def digest_of_sources():
     digest = hashlib.sha256()
     for path in sorted(lint.sources()):
-        digest.update(bytes(path) + hashlib.sha256(path.read_bytes()).digest())
+        name = bytes(path.relative_to(lint.ROOT))
+        digest.update(name + hashlib.sha256(path.read_bytes()).digest())
     return digest.hexdigest()
 
 
@@ -27,8 +28,7 @@ class Progress:
             saved = json.loads(path.read_text())
         except (FileNotFoundError, ValueError):
             saved = {"sources": sources, "parts": {}}
-        self.was_outdated = saved["sources"] != sources
-        self.parts = {} if self.was_outdated else saved["parts"]
+        self.parts = saved["parts"] if saved["sources"] == sources else {}
 
     def results(self, name):
         return [Result(**fields) for fields in self.parts[name]["results"]]
@@ -44,5 +44,5 @@ class Progress:
         draft.replace(self.path)
 
     def finish(self):
-        """The next run starts with the first part."""
+        """Discards the results."""
         self.path.unlink(missing_ok=True)

@@ -102,6 +102,7 @@ class Result:
     detail: str = ""
     node: str = ""  # by which its suite finds it: the name of pytest, or the unit test's program
     alone: str = ""  # the outcome of a second run, if it has failed
+    is_unavailable: bool = False  # skipped because something could not be fetched or installed
 
 
 kept = threading.local()  # lines: the output of a suite that runs beside others, until it has ended
@@ -433,7 +434,7 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
             break
     if status == STATUS_SKIP:
         reason = log.read_text(errors="replace").strip().splitlines()[-1]
-        return [Result(suite, "vmtest.sh", SKIPPED, reason)]
+        return [Result(suite, "vmtest.sh", SKIPPED, reason, is_unavailable=True)]
     return pytest_results(suite, directory / "junit.xml", status)
 
 
@@ -462,13 +463,16 @@ def files_for_vm(build, select):
 def vm(suite, build, nodes=(), select=()):
     # the VM has no network
     log = directory_of(suite).with_suffix(".fetch.log")
-    status = run([TESTS / "containerd/lab.sh", "fetch"], log, PYTEST_SECONDS)
-    if status not in (0, STATUS_SKIP):
-        return [Result(suite, "lab.sh fetch", FAILED, how_it_ended(status))]
-    status = run([TESTS / "vm/fetch-workloads.sh"], log, PYTEST_SECONDS)
-    if status not in (0, STATUS_SKIP):
-        return [Result(suite, "fetch-workloads.sh", FAILED, how_it_ended(status))]
-    return in_vm(suite, build, nodes or ["-m", IN_VM, *select, *files_for_vm(build, select)])
+    lacking = []
+    for script, *arguments in ("containerd/lab.sh", "fetch"), ("vm/fetch-workloads.sh",):
+        status = run([TESTS / script, *arguments], log, PYTEST_SECONDS)
+        if status == STATUS_SKIP:
+            reason = "the files for some tests cannot be fetched"
+            lacking.append(Result(suite, script, SKIPPED, reason, is_unavailable=True))
+        elif status != 0:
+            return [Result(suite, script, FAILED, how_it_ended(status))]
+    selection = nodes or ["-m", IN_VM, *select, *files_for_vm(build, select)]
+    return lacking + in_vm(suite, build, selection)
 
 
 def vm_without_landlock(suite, build, nodes=()):
@@ -521,6 +525,7 @@ def missing(suite, directory, name, *build):
             name,
             SKIPPED if status == STATUS_SKIP else FAILED,
             reason or how_it_ended(status),
+            is_unavailable=status == STATUS_SKIP,
         )
     ]
 

@@ -6,6 +6,7 @@ on:
     inputs:
       target: {type: string, required: true}
       part: {type: string, default: ""}
+      lane: {type: string, default: ""}
 permissions:
   contents: read
 jobs:
@@ -20,6 +21,7 @@ jobs:
       NETCLAIM_CACHE: /var/cache/netclaim
       TARGET: ${{ inputs.target }}
       PART: ${{ inputs.part }}
+      LANE: ${{ inputs.lane }}
     steps:
       - run: apt-get update && apt-get install --yes ca-certificates git make && git config --system safe.directory '*'
       - uses: actions/checkout@v5
@@ -29,11 +31,20 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /var/cache/netclaim
-          key: tests-${{ inputs.target }}-${{ hashFiles('VERSION', 'tests/tools.sh', 'tests/**/*.sum') }}
-          restore-keys: tests-
-      - run: make "$TARGET" PART="$PART"
+          # GitHub never rewrites an entry, so the objects and lint results of each commit need a new key.
+          key: tests-${{ inputs.target }}-${{ inputs.lane }}-${{ github.sha }}
+          restore-keys: |
+            tests-${{ inputs.target }}-${{ inputs.lane }}-
+            tests-
+      - run: make "$TARGET" PART="$PART" LANE="$LANE"
+      - uses: actions/upload-artifact@v4
+        if: ${{ inputs.lane && !cancelled() }}
+        with:
+          name: lane-${{ inputs.lane }}
+          path: build/test/lanes
+          overwrite: true
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: logs-${{ inputs.part || inputs.target }}
+          name: logs-${{ inputs.part || inputs.lane || inputs.target }}
           path: build/test/**/*.log

@@ -2,47 +2,156 @@
 """The parts of the second tier, the features, and the workflows that call them."""
 
 import json
+import os
 import re
 import runpy
 import signal
 import subprocess
 
 import pytest
+import yaml
 
 import features
 import parts
 import suites
 from procs import ROOT, Process, session_members, wait_for
 
-# tests/run with parts whose only test is a line of shell
+# tests/run in a small project, with parts whose only test is a line of shell. b is not watched.
 RUNNER = """
 import pathlib, runpy, sys
 directory = pathlib.Path(sys.argv.pop())
 run = runpy.run_path(sys.argv.pop())["main"].__globals__
+suites, Part = run["suites"], run["parts"].Part
 def suite(name, _build):
     script = f"cd {directory}; echo {name} >>started; . ./{name}"
-    status = run["suites"].run(["sh", "-c", script], directory / "log", 100)
-    return [run["Result"](name, name, "failed" if status else "passed")]
-run["parts"].PARTS = {n: run["parts"].Part("", [[(n, suite, run["BUILD"])]]) for n in "abc"}
+    status = suites.run(["sh", "-c", script], directory / "log", 100)
+    outcome = {0: "passed", 77: "skipped", 78: "skipped"}.get(status, "failed")
+    others = [run["Result"](name, "other", "passed")] if status == 78 else []
+    return [run["Result"](name, name, outcome, is_unavailable=status == 78), *others]
+run["parts"].PARTS = {n: Part("", [[(n, suite, run["BUILD"])]], (), n != "b") for n in "abc"}
 run["progress"].digest_of_sources = (directory / "sources").read_text
 run["tiers"].features = list
-run.update(PROGRESS=directory / "progress", fill_cache=list)
+suites.lint.ROOT, suites.BUILD = directory / "project", directory / "project/build"
+suites.ENVIRONMENT["PYTHONPYCACHEPREFIX"] = str(directory / "pycache")
+run.update(KEPT=directory / "kept", LANES=directory / "lanes")
+run["fill_cache"] = lambda _: [path.name for path in directory.glob("unreachable")]
 run["main"]()
+"""
+PROJECT = """
+printf 'true' | tee a b c sources
+mkdir -p cache/vm bin project/build project/docs project/tests/x
+echo 1 >cache/vm/version
+{ echo '#!/bin/sh'; echo 'echo iproute2 1'; } >bin/dpkg-query
+cd project
+echo build >.gitignore
+touch build/statd main.c README.md docs/page.md tests/x/test_one.py
+chmod +x build/statd ../bin/dpkg-query
+git init
+git config user.name test
+git config user.email test@netclaim.invalid
+git add .
+git commit -m first
 """
 
 
-@pytest.mark.parametrize("sources, expected", [("same", "abbc"), ("changed", "ababc")])
-def test_interrupted_run_continues(tmp_path, sources, expected):
-    def write(**files):
-        for name, text in files.items():
-            (tmp_path / name).write_text(text)
+class Checkout:
+    """The files a, b and c, beside the project, are the tests of the parts."""
 
-    def started():
-        return (tmp_path / "started").read_text().replace("\n", "")
+    def __init__(self, directory):
+        self.directory, self.script = directory, RUNNER
+        self.shell(PROJECT)
+        self.env = os.environ | {"NETCLAIM_CACHE": str(directory / "cache")}
+        self.env["PATH"] = f"{directory}/bin:{self.env['PATH']}"
 
-    argv = ["/usr/bin/python3", "-c", RUNNER, "rest", str(ROOT / "tests/run"), str(tmp_path)]
-    write(a="false", b="echo waiting in $$; exec sleep 100", c="true", sources="same")
-    first = Process("run", argv, tmp_path / "output")
+    def shell(self, script):
+        subprocess.run(["sh", "-ec", script], cwd=self.directory, check=True, capture_output=True)
+
+    def write(self, **tests):
+        for name, text in tests.items():
+            (self.directory / name).write_text(text)
+
+    def argv(self, *words):
+        places = f"{ROOT}/tests/run", str(self.directory)
+        return ["/usr/bin/python3", "-c", self.script, *words, *places]
+
+    def run(self, *words):
+        """Returns the names of the parts that have run."""
+        self.write(started="")
+        argv = self.argv(*(words or ["rest"]))
+        self.done = subprocess.run(argv, env=self.env, capture_output=True, text=True, check=False)
+        assert not self.done.stderr
+        return (self.directory / "started").read_text().replace("\n", "")
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    return Checkout(tmp_path)
+
+
+CHANGES = {
+    "nothing": ("touch project/main.c", ""),
+    "a page that no test reads": ("echo more >>project/README.md", "b"),
+    "a page that a test reads": ("echo more >>project/docs/page.md", "ab"),
+    "a test file": ("echo pass >>project/tests/x/test_one.py", "bc"),
+    "a source": ("echo more >>project/main.c", "abc"),
+    "a program": ("echo more >>project/build/statd", "abc"),
+    "a new page": ("touch project/docs/new.md", "abc"),
+    "a deleted page": ("rm project/README.md", "abc"),
+    "a mode": ("chmod +x project/main.c", "abc"),
+    "the commit": ("git -C project commit --allow-empty -m next", "b"),
+    "a package": ("sed -i 's/ 1/ 2/' bin/dpkg-query", "abc"),
+    "a further package": ("echo 'echo qemu 1' >>bin/dpkg-query", ""),
+    "the kernel of the VM": ("echo 2 >cache/vm/version", "abc"),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_result_is_kept_until_an_input_changes(checkout, change):
+    script, expected = CHANGES[change]
+    imports = "cd project/tests/x; /usr/bin/python3 -c 'import test_one'"
+    checkout.write(a="cat project/docs/page.md", c=imports)
+    assert checkout.run("--part", "c") == "c"  # from now on Python opens only the bytecode
+    assert checkout.run("--part", "a", "b", "c") == "abc"
+    checkout.shell(script)
+    assert checkout.run() == expected
+    assert checkout.done.stdout.endswith("4 passed, 0 failed, 0 skipped\n")
+    kept = re.findall("no input has changed: (.*)", checkout.done.stdout)
+    assert "".join(kept) == ", ".join(name for name in "abc" if name not in expected)
+
+
+def test_variable_of_the_tests_is_an_input(checkout):
+    checkout.run()
+    checkout.env["NETCLAIM_FAULTS"] = "other"
+    assert checkout.run() == "abc"
+    assert "changed since it passed: the environment" in checkout.done.stdout
+
+
+@pytest.mark.parametrize("status", [1, 77, 78], ids=["failed", "skipped", "partly unavailable"])
+def test_part_that_has_not_passed_runs_again(checkout, status):
+    checkout.run()
+    checkout.write(a=f"exit {status}")
+    assert checkout.run("--part", "a") == "a"
+    assert checkout.run() == "a"
+    assert "the result of a is not kept" in checkout.done.stdout
+    assert checkout.done.returncode == (status == 1)
+
+
+def test_part_that_lacks_a_download_runs_again(checkout):
+    checkout.write(unreachable="")
+    assert checkout.run() == checkout.run() == "abc"
+
+
+@pytest.mark.parametrize("file, expected", [("main.c", "bc"), ("README.md", "b")])
+def test_edit_during_the_run_counts_even_if_it_is_undone(checkout, file, expected):
+    checkout.write(b=f"echo more >project/{file}")
+    checkout.run()
+    checkout.shell(f": >project/{file}")
+    assert checkout.run() == expected
+
+
+def test_interrupted_run_continues(checkout):
+    checkout.write(b="echo waiting in $$; exec sleep 100")
+    first = Process("run", checkout.argv("rest"), checkout.directory / "output", checkout.env)
     first.wait_log("waiting in", 30)
     first.popen.send_signal(signal.SIGINT)
     assert first.wait_exit(30) == 128 + signal.SIGINT
@@ -50,12 +159,8 @@ def test_interrupted_run_continues(tmp_path, sources, expected):
     session = int(re.search(r"waiting in (\d+)", first.log)[1])
     wait_for(lambda: not session_members({session}), what="the end of the part's programs")
 
-    write(b="true", sources=sources)
-    second = subprocess.run(argv, capture_output=True, text=True, check=False)
-    assert started() == expected
-    assert second.returncode == 1 and "FAILED: a" in second.stdout
-    subprocess.run(argv, capture_output=True, check=False)
-    assert started() == f"{expected}abc", "a run that has ended is not continued"
+    checkout.write(b="true")
+    assert checkout.run() == "bc"
 
 
 def collected(*options):
@@ -95,7 +200,11 @@ def test_workflows_call_targets_that_exist():
     called = set(re.findall(r"(?:target:|run: make|\(make -s) ([a-z-]+)", text))
     rules = subprocess.check_output(["make", "--print-data-base", "help"], cwd=ROOT, text=True)
     targets = re.search(r"^\.PHONY:(.*)", rules, re.MULTILINE)[1]
-    assert {"check", "check-part", "publish"} <= called <= set(targets.split())
+    assert (
+        {"check", "check-lane", "check-lanes", "check-part", "publish"}
+        <= called
+        <= set(targets.split())
+    )
     argv = ["make", "-s", "--no-print-directory", "check-list", "FORMAT=json"]
     assert json.loads(subprocess.check_output(argv, cwd=ROOT)) == [*parts.PARTS]
 
@@ -152,3 +261,39 @@ def test_make_check_continues_after_make_test(tmp_path, steps, expected, status)
     }
     assert [actions[step]() for step in steps][-1] == status
     assert (tmp_path / "started").read_text().split() == expected.split()
+
+
+def test_make_check_uses_no_kept_result_and_leaves_none_after_a_failure(checkout):
+    checkout.script = FIRST_TIER
+    checkout.write(test="true", check="true")
+    assert (checkout.run("all"), checkout.run("all")) == ("testcheckabc", "")
+    checkout.write(check="false")
+    assert checkout.run("check") == checkout.run("all") == "testcheck"
+
+
+# tests/run with such a test in each lane of `make check`
+WITH_LANES = FIRST_TIER.replace(
+    'run["main"]()',
+    """
+run["part_of_check"] = lambda: Part("", [[(n, suite, run["BUILD"])] for n in "abc"])
+run["main"]()
+""",
+)
+
+
+def test_lanes_are_joined_if_all_have_passed_with_these_sources(checkout):
+    def joined():
+        checkout.run("--join-lanes")
+        return checkout.done.returncode
+
+    checkout.script = WITH_LANES
+    checkout.write(test="true")
+    workflow = yaml.safe_load((ROOT / ".github/workflows/check.yaml").read_text())
+    *others, last = workflow["jobs"]["lane"]["strategy"]["matrix"]["lane"]
+    assert [checkout.run("--lane", name) for name in others] == ["test", "a", "b"]
+    assert joined() == 1
+    assert (checkout.run("--lane", last), joined()) == ("c", 0)
+    checkout.write(sources="other")
+    assert joined() == 1
+    checkout.write(sources="true", c="false")
+    assert (checkout.run("--lane", last), joined()) == ("c", 1)
