@@ -94,7 +94,9 @@ def test_dhcp_and_slaac_under_deny_all(procs, rundir, world, kind):
         assert not reaches(world.peer, address)
         assert "lladdr" in world.peer.ip(f"neighbor show {address}")
     with node.claim({"addressPool": "lan"}) as use:
-        assert addresses_of(use.pod) == list(server.given().values())
+        # The router's advertisement may have added an IPv6 address by now.
+        leased = [address for address in addresses_of(use.pod) if ":" not in address]
+        assert leased == list(server.given().values())
         acknowledged = server.count("DHCPACK")
         node.restart("ipam-dhcp")  # which then renews the lease from the pod
         wait_for(lambda: server.count("DHCPACK") > acknowledged, 20, server.log)
