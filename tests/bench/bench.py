@@ -31,6 +31,7 @@ import names_measures  # noqa: E402
 import network_status_measures  # noqa: E402
 import node as node_module  # noqa: E402
 import pod_measures  # noqa: E402
+import reboot_measures  # noqa: E402
 import release_measures  # noqa: E402
 import scale_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
@@ -46,6 +47,7 @@ ALL = {
     "leaving": creation_measures.leaving,
     "counts": count_measures.counts,
     "release": release_measures.release,
+    "reboot": reboot_measures.reboot,
     "running": pod_measures.running,
     "commands": command_measures.commands,
     "examples": command_measures.examples,
