@@ -40,13 +40,13 @@ def install(cluster):
 
 
 class ClusterNetclaim(nc.Netclaim):
-    def __init__(self, procs, directory, cluster, server=None):
+    def __init__(self, procs, directory, cluster, server=None, name=None, namespace=None):
         super().__init__(procs, directory)
         install(cluster)
         self.cluster = cluster
-        self.node = f"node-{next(numbers)}-{uuid.uuid4().hex[:6]}"
+        self.node = name or f"node-{next(numbers)}-{uuid.uuid4().hex[:6]}"
         self.node_object = cluster.make_node(self.node)
-        self.namespace = cluster.make_namespace()
+        self.namespace = namespace or cluster.make_namespace()
         self.token = cluster.driver_token(*ACCOUNT, self.node)
         self.token_file = directory / "token"
         self.token_file.write_text(self.token)

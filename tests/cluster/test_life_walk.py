@@ -1,0 +1,89 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A cluster's life: changes, mistakes, pods, reboots, drains, new nodes and restored backups.
+
+The API server, the scheduler, the operator and the daemons of three nodes are real, and packets
+decide. NETCLAIM_SEED=7 chooses the seed of the short walk, and the first of the long walks.
+"""
+
+import os
+
+import pytest
+
+import releases
+from life_steps import steps_of
+from life_walk import Walk
+
+pytestmark = [pytest.mark.slow, pytest.mark.needs_root]
+ONE_VERSION = True
+
+FIRST = int(os.environ.get("NETCLAIM_SEED", "1"))
+SHORT_STEPS = 60
+LONG_WALKS, LONG_STEPS = 8, 125
+
+# The steps that show a fault of release 0.6.0, and what the walk says there.
+FAULTS = {
+    "mistake-and-reboot": (
+        [("create", "web", "lan", "n1"), ("mistake", "new network", "lan"), ("blackout",)],
+        "web does not start on n1: statd is not ready",
+    ),
+    "move-and-reboot": (
+        [
+            ("create", "web", "lan", "n1"),
+            ("change", "lan", "eth1", "10.2.1", 68, 83),
+            ("reboot", "n1"),
+        ],
+        "unreachable in the segment storage: web at 10.1.0.",
+    ),
+    "address-taken-while-off": (
+        [
+            ("create", "web", "lan", "n1"),
+            ("cut_power", "n1"),
+            ("give_printer_an_address_of", "n1"),
+            ("boot", "n1"),
+        ],
+        "answers from the printer and web",
+    ),
+    "restored-claim": (
+        [
+            ("create", "old", "dns", "n1"),
+            ("back_up",),
+            ("delete", "old"),
+            ("create", "new", "dns", "n2"),
+            ("restore", "claims"),
+            ("reboot", "n1"),
+        ],
+        "10.2.0.68 answers from new and old",
+    ),
+}
+
+
+def walk(cluster, procs, rundir, seed, count):
+    with Walk(cluster, procs, rundir) as life:
+        life.run(steps_of(seed, count), f"seed {seed}")
+
+
+def test_short_walk(cluster, procs, rundir):
+    walk(cluster, procs, rundir, FIRST, SHORT_STEPS)
+
+
+@pytest.mark.second_tier("a cluster's life")
+@pytest.mark.parametrize("seed", range(FIRST, FIRST + LONG_WALKS))
+def test_long_walk(cluster, procs, rundir, seed):
+    walk(cluster, procs, rundir, seed, LONG_STEPS)
+
+
+@pytest.mark.second_tier("a cluster's life")
+@pytest.mark.parametrize("fault", FAULTS)
+def test_steps_that_failed(cluster, procs, rundir, fault):
+    with Walk(cluster, procs, rundir) as life:
+        life.run(FAULTS[fault][0], fault)
+
+
+@pytest.mark.second_tier("a cluster's life")
+@pytest.mark.parametrize("fault", FAULTS)
+def test_walk_finds_the_faults_of_a_release(cluster, procs, rundir, fault):
+    steps, message = FAULTS[fault]
+    procs.build = releases.released("0.6.0").build
+    with Walk(cluster, procs, rundir, seconds=10) as life, pytest.raises(AssertionError) as failure:
+        life.run(steps, fault)
+    assert message in str(failure.value)
