@@ -65,7 +65,7 @@ def entries_of(networks, namespace, mistake=None, where=None):
     elif mistake == "range":
         entries[where] = entry_of(where, networks[where], namespace, "10.41.0")
     elif mistake == "mode":
-        entries[where]["mode"] = "brigde"
+        entries[where]["mode"] = "misspelt"
     elif mistake:
         entries[where]["parent"] = {"missing parent": "eth9", "rare parent": RARE_LINK}[mistake]
     return list(entries.values())

@@ -84,7 +84,7 @@ class Walk(contextlib.ExitStack):
         for name in NODES:
             self._join(name, LINKS + (RARE_LINK,) * (name == NODES[0]))
         self.operator.make_config("all", spec={"networks": []})
-        self.correct()
+        self._configure()
         self.start_operator()
         self._judge()
 
@@ -135,21 +135,25 @@ class Walk(contextlib.ExitStack):
 
     # --- the ClusterConfig
 
-    def mistake(self, kind, network):
-        entries = entries_of(self.networks, self.namespace, kind, network)
+    def _configure(self, mistake=None, where=None):
+        entries = entries_of(self.networks, self.namespace, mistake, where)
         self.operator.patch(CONFIG, {"spec": {"spec": {"networks": entries}}})
-        self.unseen = entries, kind is not None
+        self.unseen = entries, mistake is not None
+
+    def mistake(self, kind, network):
+        """Replaces any earlier mistake."""
+        self._configure(kind, network)
 
     def correct(self):
-        self.mistake(None, None)
+        self._configure()
 
     def change(self, name, *fields):
         self.networks = self.networks | {name: Network(*fields)}
-        self.correct()
+        self._configure()
 
     def remove(self, name):
         self.networks = {other: kept for other, kept in self.networks.items() if other != name}
-        self.correct()
+        self._configure()
 
     # --- pods
 
@@ -321,7 +325,7 @@ class Walk(contextlib.ExitStack):
         """A mistake by hand, which stays while no operator runs."""
         path = f"{NODE_CONFIGS}/{node}"
         networks = self.cluster.get(path)["spec"]["networks"]
-        spoilt = {"name": f"typo-{len(networks)}", "mode": "brigde"}
+        spoilt = {"name": f"typo-{len(networks)}", "mode": "misspelt"}
         self.operator.patch(path, {"spec": {"networks": [*networks, spoilt]}})
 
     def back_up(self):
@@ -350,7 +354,7 @@ class Walk(contextlib.ExitStack):
                 pod.keeps_address = False
         if "config" in what:
             self.networks = self.backup.networks
-            self.correct()
+            self._configure()
         if "claims" in what:
             for pod, saved in self.backup.claims.items():
                 self._write_claim(pod, *saved)

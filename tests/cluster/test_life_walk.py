@@ -54,6 +54,17 @@ FAULTS = {
         ],
         "10.2.0.68 answers from new and old",
     ),
+    "restored-claim-on-the-same-node": (
+        [
+            ("create", "old", "dns", "n1"),
+            ("back_up",),
+            ("delete", "old"),
+            ("create", "new", "dns", "n1"),
+            ("restore", "claims"),
+            ("reboot", "n1"),
+        ],
+        "10.2.0.68 answers from new and old",
+    ),
 }
 
 
