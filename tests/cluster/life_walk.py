@@ -195,13 +195,16 @@ class Walk(contextlib.ExitStack):
                 self._delete(pod)
 
     def _delete(self, pod):
-        """A pod of the backup keeps its objects for a restore, because no client can set a UID."""
+        """A pod of the backup keeps its objects for a restore, because no client can set a UID.
+        A pod that waits does not: its node asks for an address as long as the claim exists.
+        """
+        is_waiting = pod in pod.node.pods and pod.node.is_on and not pod.sandbox
         if pod in self.returned:
             self.returned.remove(pod)
         else:
             pod.node.stop(pod)
             pod.node.pods.remove(pod)
-        if pod in self.backup.claims and pod.network != STATEFUL:
+        if pod in self.backup.claims and pod.network != STATEFUL and not is_waiting:
             self._write_claim(pod, None, "")
             self.ended.append(pod)
         else:
