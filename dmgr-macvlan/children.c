@@ -77,6 +77,7 @@ static void keep(struct macvlan *m, const struct manager_device *d)
 	(void)snprintf(c->parent, sizeof(c->parent), "%s", s->parent);
 	(void)snprintf(c->mac, sizeof(c->mac), "%s", s->mac ? s->mac : "");
 	(void)snprintf(c->group, sizeof(c->group), "%s", s->group ? s->group : "");
+	c->is_parent_given = s->is_parent_given.v;
 	c->is_share = d->alloc->share_id != NULL;
 	m->host.is_changed |= changes_offer(m, c);
 	host_access_choose(m, c);
@@ -143,9 +144,18 @@ void child_move_to(struct macvlan *m, struct manager_device *d, const char *pare
 	str_replace(&s->parent_device, seen && *seen->device ? seen->device : NULL);
 }
 
+void child_note_given_parent(const struct macvlan *m, struct manager_device *d, struct child *c)
+{
+	struct child_state *s = d->state;
+
+	if (!s->is_parent_given.v)
+		s->is_parent_given = iface_gives_parent(iface_of_group(m, s->group));
+	c->is_parent_given = s->is_parent_given.v;
+}
+
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err)
 {
-	const struct child_state *s = d->state;
+	struct child_state *s = d->state;
 	struct child *c = child_find(m, d->mark);
 	char parent[IFNAMSIZ];
 
@@ -154,9 +164,12 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 	if (!*parent)
 		return err_set(err, ERR_CONFLICT, "the parent of %s is not on this node now",
 			s->group);
+	s->is_parent_given = iface_gives_parent(iface_of_group(m, s->group));
 	child_move_to(m, d, parent);
-	if (c)
+	if (c) {
 		memcpy(c->parent, parent, sizeof(parent));
+		c->is_parent_given = s->is_parent_given.v;
+	}
 	return 0;
 }
 

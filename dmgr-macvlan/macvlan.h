@@ -61,6 +61,7 @@ struct child {
 	char *mark;
 	char parent[IFNAMSIZ], mac[VF_MAC_SIZE];
 	char group[CHILD_LABEL_SIZE];  /* "": none */
+	bool is_parent_given;          /* as its state has it */
 	bool is_share;                 /* of a shared device */
 	bool is_on_vlan, on_node_vlan; /* as its state has them */
 	enum child_type type;
@@ -147,6 +148,8 @@ int child_check_example(
 int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err);
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
+/* For a running child: releases before 0.7.0 have not recorded is_parent_given. */
+void child_note_given_parent(const struct macvlan *m, struct manager_device *d, struct child *c);
 /* For a child whose link is to be made: sets its parent to the present one of its group. */
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);
 /* Sets the parent in the state of a child. */

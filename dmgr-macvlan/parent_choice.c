@@ -126,7 +126,7 @@ static void recall_default(struct macvlan *m, bool has_route)
 	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces) {
 		LIST_FOR_EACH (const struct child, c, &m->children)
 			if (is_default(iface) && str_equal(c->group, iface->group) &&
-				(c->parent_ifindex || !has_route))
+				!c->is_parent_given && (c->parent_ifindex || !has_route))
 				memcpy(m->default_parent.name, c->parent, sizeof(c->parent));
 	}
 }
@@ -325,7 +325,7 @@ static bool is_current(struct macvlan *m, const struct parent_choice *choice)
 						     link.name, &link.altnames, link.mac));
 }
 
-static const struct macvlan_iface *find_group(const struct macvlan *m, const char *group)
+const struct macvlan_iface *iface_of_group(const struct macvlan *m, const char *group)
 {
 	LIST_FOR_EACH (const struct macvlan_iface, iface, &m->config.ifaces)
 		if (iface->group && str_equal(iface->group, group))
@@ -335,7 +335,7 @@ static const struct macvlan_iface *find_group(const struct macvlan *m, const cha
 
 bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAMSIZ])
 {
-	const struct macvlan_iface *iface = find_group(m, group);
+	const struct macvlan_iface *iface = iface_of_group(m, group);
 	const struct parent_choice *choice = find_choice(m, iface);
 	struct device_list notes = {0};
 	struct err err;

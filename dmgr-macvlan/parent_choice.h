@@ -11,6 +11,8 @@ int parent_choices_update(struct macvlan *m, struct device_list *inventory, stru
 /* Reports that an entry has no children, because of its parent. Changes *why. */
 void parent_lack(struct macvlan *m, struct device_list *inventory,
 	const struct macvlan_iface *iface, const char *code, struct err *why);
+/* NULL if the configuration has no such group. */
+const struct macvlan_iface *iface_of_group(const struct macvlan *m, const char *group);
 /* Writes the name of the link on which a child of this group is made now, or "" if there is none. Returns false, and
  * writes nothing, if the configuration has no such group. */
 bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAMSIZ]);

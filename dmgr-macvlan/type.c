@@ -256,7 +256,16 @@ RECORD(rec_child_state, struct child_state, "child", NULL, "state of a child int
 	REC_INT(struct child_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX,
 		"of the pod's address"),
 	REC_BOOL(struct child_state, host_access, "HostAccess", REC_OPTIONAL,
-		"of its parent, in the inventory"));
+		"of its parent, in the inventory"),
+	REC_BOOL(struct child_state, is_parent_given, "ParentGiven", REC_OPTIONAL,
+		"its group has a parent other than " PARENT_DEFAULT));
+
+struct rec_bool iface_gives_parent(const struct macvlan_iface *iface)
+{
+	const bool gives = iface && iface->group && strcmp(iface->parent, PARENT_DEFAULT) != 0;
+
+	return (struct rec_bool){gives, gives};
+}
 
 struct child_state child_state_of(const struct macvlan_iface *iface)
 {
@@ -269,6 +278,7 @@ struct child_state child_state_of(const struct macvlan_iface *iface)
 		.mode = {iface->mode.v, iface->mode.set},
 		.sources = iface->sources,
 		.host_access = {iface->host_access.v, iface->host_access.v},
+		.is_parent_given = iface_gives_parent(iface),
 	};
 }
 

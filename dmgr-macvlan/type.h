@@ -55,6 +55,7 @@ struct child_state {
 	struct strlist sources;
 	char *parent_device;
 	struct rec_bool host_access;
+	struct rec_bool is_parent_given; /* by its group: it says nothing about the default route */
 	/* of a prepared child */
 	struct rec_int ifindex; /* in a pod, if it is free there */
 	char *mac;              /* NULL: the parent's */
@@ -66,6 +67,8 @@ struct child_state {
 };
 extern const struct rec_desc rec_child_state;
 
+/* For is_parent_given. iface may be NULL. */
+struct rec_bool iface_gives_parent(const struct macvlan_iface *iface);
 /* As the inventory has it, without its name. It borrows from iface. */
 struct child_state child_state_of(const struct macvlan_iface *iface);
 /* Whether it is a macvlan or ipvlan on top of a VLAN interface of its parent. */

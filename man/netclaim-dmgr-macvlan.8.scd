@@ -197,7 +197,7 @@ When the default route changes, the previous interface stays the parent in these
 
 In all other cases, new children get the new interface as their parent when the default route has
 used that Ethernet interface for three seconds. If no children exist when dmgr-macvlan starts, it
-takes the current default route.
+takes the current default route. So it does if you change an entry's parent to _@default_.
 
 A child in a running pod stays on its parent, even if the parent is renamed. Whenever dmgr-macvlan
 creates a child for an entry with a _group_, it uses the parent that the entry matches at that time.

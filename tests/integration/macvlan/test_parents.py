@@ -100,6 +100,20 @@ def test_default_route_goes_and_moves(node, world):
         node.wait_parents(net=UPLINK)
 
 
+def test_parent_is_changed_to_the_default_route(node, world):
+    """The running pod's parent has an address of the node, but never had the default route."""
+    world.node.ip(f"address add 10.8.0.2/24 dev {PARENT}")
+    node.start_groups({"parentIfName": PARENT})
+    with node.use("net-0", ON_WIRE) as first:
+        spec = json.dumps(node.spec()).replace(f'"{PARENT}"', '"@default"')
+        node.change_spec(**json.loads(spec))
+        first.attach()
+        node.restart("dmgr-macvlan")
+        node.wait_parents(net=UPLINK)
+        with node.use("net-1", ON_LAN) as second:
+            assert reaches(second.pod, ROUTER[0]) and reaches(first.pod, PEER[0])
+
+
 def test_default_route_comes_later_and_is_of_ipv6(node, world):
     configure(
         world.node,
