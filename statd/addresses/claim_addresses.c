@@ -105,6 +105,17 @@ static bool shares_space(const struct address_pool_list *pools, const struct dev
 	return !config_interface(config)->address_pool || str_equal(config_address_space(pools, config), space);
 }
 
+const struct rec_ip *rows_shared_address(const struct address_pool_list *pools, const struct alloc_row *row, const struct alloc_row *other)
+{
+	LIST_FOR_EACH (const struct address_option, own, &config_interface(row->config)->addresses)
+		LIST_FOR_EACH (const struct address_option, its, &config_interface(other->config)->addresses)
+			if (ip_compare(ip_of(&own->address->prefix), ip_of(&its->address->prefix)) == 0 &&
+				config_origin(row->config, own->address) == ORIGIN_RANGE &&
+				shares_space(pools, other->config, config_address_space(pools, row->config)))
+				return own->address;
+	return NULL;
+}
+
 static void add_given(struct ip_set *to, const struct address_use *use)
 {
 	struct ip ip;

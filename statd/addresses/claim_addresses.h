@@ -62,6 +62,9 @@ const char *config_address_space(const struct address_pool_list *pools, const st
 /* Records the pool's address space, which is needed if the pool is removed. pool may be NULL. */
 void config_take_address_space(const struct address_pool *pool, struct device_config *config);
 
+/* An address of a range that both rows have in one address space; NULL if there is none. */
+const struct rec_ip *rows_shared_address(const struct address_pool_list *pools, const struct alloc_row *row, const struct alloc_row *other);
+
 /* The addresses of all claims that have a pool, each in its address space. Leases and pools with nodeLocal are left out. */
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables);
 /* Adds the addresses that are skipped in the ranges of pools without nodeLocal. */

@@ -44,6 +44,21 @@ static char *why_address_is_lost(const struct statd *s, const struct alloc_row *
 				     ip_format(lost.v[0].first, text));
 }
 
+/* After a restore of etcd two claims may have one address. The first that is prepared keeps it. */
+static char *why_address_is_taken(const struct statd *s, const struct alloc_row *row)
+{
+	FOR_EACH_ALLOC_ROW (other, &s->tables) {
+		const struct rec_ip *address =
+			row_is_from_boot(other)
+				? NULL
+				: rows_shared_address(&s->config.spec.address_pools, row, other);
+
+		if (address)
+			return xasprintf("another pod of this node has its address %s", address->text);
+	}
+	return NULL;
+}
+
 /* A changed parent is no reason, because a boot may rename it: the manager follows that.
  * anew may be NULL. */
 static char *why_planned_anew(
@@ -53,6 +68,8 @@ static char *why_planned_anew(
 
 	if (!why)
 		why = why_address_is_lost(s, row);
+	if (!why)
+		why = why_address_is_taken(s, row);
 	if (!why && anew)
 		why = row_outdated_link(&s->tables, row);
 	if (!why && anew)

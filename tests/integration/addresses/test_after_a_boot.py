@@ -199,6 +199,24 @@ def test_pod_waits_while_a_host_has_its_only_address(node, world, network):
         assert addresses_of(use.pod) == [address]
 
 
+def test_restored_claim_has_the_address_of_another_pod(node, world):
+    old = started(node, ON_WIRE | {"range": "10.8.0.100"}, "old")
+    node.wait_status_written()
+    backup = old.claim.status_path.read_text()
+    old.__exit__()
+    new = started(node, None, "new", "lan-1")
+    power_off(node, new)
+    old.claim.status_path.write_text(backup)
+    old.pod = None
+    node.set_spec(networks=[ON_WIRE])
+    node.restart(*node.daemons)
+    node.hook.call("pod.sync", {"pods": []})
+    with new, old:
+        assert addresses_of(new.pod) == ["10.8.0.100"]
+        assert source_seen(old.pod, world.peer, PEER[0]) == "10.8.0.101"
+        node.statd.wait_log("another pod of this node has its address 10.8.0.100/24")
+
+
 def test_limits_of_today_apply(node):
     use = started(node, LAN)
     boot(node, use, network=LAN | {"limits": [{"namespaces": ["other"]}]})
