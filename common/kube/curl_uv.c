@@ -15,7 +15,8 @@
 struct curl_uv {
 	uv_loop_t *loop;
 	CURLM *multi;
-	uv_timer_t timer;
+	uv_timer_t timer, drain;
+	int n_timers; /* that are not closed yet */
 	struct socket_set *sockets;
 	void (*progress)(void *ctx);
 	void *ctx;
@@ -68,6 +69,22 @@ static int on_curl_timer(CURLM *multi UNUSED, long timeout_ms, void *ctx)
 	return uv_timer_start(&c->timer, on_timer, (uint64_t)timeout_ms, 0);
 }
 
+/* The function is deprecated, and the only one that runs a transfer for which curl has no event. */
+static void on_drain(uv_timer_t *timer)
+{
+	struct curl_uv *c = timer->data;
+	int running;
+
+	CURL_IGNORE_DEPRECATION(must(curl_multi_socket_all(c->multi, &running));)
+	c->progress(c->ctx);
+}
+
+void curl_uv_drain_soon(struct curl_uv *c)
+{
+	if (curl_version_info(CURLVERSION_NOW)->version_num < CURL_VERSION_BITS(8, 1, 0))
+		(void)uv_timer_start(&c->drain, on_drain, 1, 0);
+}
+
 CURLM *curl_uv_multi(const struct curl_uv *c)
 {
 	return c->multi;
@@ -79,8 +96,10 @@ struct curl_uv *curl_uv_new(uv_loop_t *loop, void (*progress)(void *ctx), void *
 
 	c->multi = allocated(curl_multi_init());
 	c->sockets = socket_set_new(loop, on_socket_ready, c);
-	c->timer.data = c;
+	c->timer.data = c->drain.data = c;
+	c->n_timers = 2;
 	(void)uv_timer_init(loop, &c->timer);
+	(void)uv_timer_init(loop, &c->drain);
 	must(curl_multi_setopt(c->multi, CURLMOPT_SOCKETFUNCTION, on_curl_socket));
 	must(curl_multi_setopt(c->multi, CURLMOPT_SOCKETDATA, c));
 	must(curl_multi_setopt(c->multi, CURLMOPT_TIMERFUNCTION, on_curl_timer));
@@ -90,7 +109,10 @@ struct curl_uv *curl_uv_new(uv_loop_t *loop, void (*progress)(void *ctx), void *
 
 static void on_closed(uv_handle_t *handle)
 {
-	free(handle->data);
+	struct curl_uv *c = handle->data;
+
+	if (--c->n_timers == 0)
+		free(c);
 }
 
 void curl_uv_free(struct curl_uv *c)
@@ -98,4 +120,5 @@ void curl_uv_free(struct curl_uv *c)
 	must(curl_multi_cleanup(c->multi)); /* closes the connections, through our callbacks */
 	socket_set_free(c->sockets);
 	uv_close((uv_handle_t *)&c->timer, on_closed);
+	uv_close((uv_handle_t *)&c->drain, on_closed);
 }

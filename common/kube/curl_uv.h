@@ -15,4 +15,8 @@ struct curl_uv *curl_uv_new(uv_loop_t *loop, void (*progress)(void *ctx), void *
  * later by themselves. */
 void curl_uv_free(struct curl_uv *c);
 
+/* Call it when a transfer has got data. Before 8.1, libcurl can keep the rest of an HTTP/2 frame that
+ * has not fitted the transfer's buffer, and with it all other streams, until the server sends more. */
+void curl_uv_drain_soon(struct curl_uv *c);
+
 CURLM *curl_uv_multi(const struct curl_uv *c);

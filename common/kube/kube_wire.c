@@ -119,6 +119,7 @@ static size_t on_body(char *data, size_t size, size_t n, void *ctx)
 	struct kube_transfer *t = ctx;
 
 	t->link->heard++;
+	curl_uv_drain_soon(t->link->curl);
 	if (put_answer(t, data, size * n))
 		return size * n;
 	t->too_long = true;
