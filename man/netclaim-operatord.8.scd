@@ -72,6 +72,7 @@ with their present part of the addresses:
 - A node that has refused the change or lost a network by it, once it is not Ready or has rebooted. Until then it keeps the change, so that it can
   still show that the change works. The annotation _netclaim-boot-id_ of its NodeConfig tells the boots apart.
 - A node that the rollout has not reached, if the change has taken addresses from one of its networks.
+- A node whose NodeConfig is older than that spec, as after a restore. Its annotation _netclaim-source_ names the ClusterConfig and its generation.
 
 A node on which the change works keeps it. A node that was off during a complete rollout gets the new spec, and has no fallback if it cannot run it.
 

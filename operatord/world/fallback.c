@@ -111,7 +111,8 @@ static void fallback_new(struct world *w, struct config *c, const char *text)
 	if (!json_is_object(spec))
 		return;
 	c->fallback = NEW(struct config, .name = xasprintf("%s/" STATUS_LAST_GOOD, c->name),
-		.origin = c, .whole_hash = hash_of_text(text));
+		.origin = c, .whole_hash = hash_of_text(text),
+		.generation = json_integer_value(json_object_get(c->last_good, "generation")));
 	node_spec_init(&c->fallback->spec, spec);
 	HASH_ADD_KEYPTR(
 		hh, w->configs, c->fallback->name, strlen(c->fallback->name), c->fallback);
@@ -131,6 +132,29 @@ void fallbacks_update(struct world *w)
 		if (is_needed && !c->fallback)
 			fallback_new(w, c, text);
 	}
+}
+
+json_t *row_encode_source(const struct row *row)
+{
+	return json_sprintf(
+		"%s/%" PRId64, row_cluster_config(row)->name, row->owner->generation);
+}
+
+void row_read_source(struct row *row, const char *text)
+{
+	const char *slash = text ? strchr(text, '/') : NULL;
+
+	row->source_name = slash ? siphash_stable(text, (size_t)(slash - text)) : 0;
+	row->source_generation = slash ? strtoll(slash + 1, NULL, 10) : 0;
+}
+
+/* As after a restore of the NodeConfig. A later spec is one that works on this node, from another change that has stopped. */
+static bool predates_fallback(
+	const struct config *c, const struct row *row, const struct variant *old)
+{
+	return (row->source_name != hash_of_text(c->name) ||
+		       row->source_generation < c->fallback->generation) &&
+	       row->spec != old->hash && row->spec != variant_hash(old, &row->ranges);
 }
 
 static bool has_ranges_of(const struct variant *v, const struct supply *old)
@@ -157,6 +181,8 @@ bool fallback_takes(const struct config *c, const struct row *row, const struct 
 	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK)
 		return true; /* by an earlier change */
 	old = node_spec_variant(&c->fallback->spec, &row->labels);
+	if (predates_fallback(c, row, old))
+		return true;
 	ARRAY_FOR_EACH (const struct supply, supply, old->spec->supplies, old->spec->n_supplies)
 		if (variant_has_supply(old, supply) && !has_ranges_of(wanted, supply))
 			return true;

@@ -29,6 +29,10 @@ bool stop_is_obsolete(struct config *c, const struct row *row);
 /* Creates and frees the fallbacks. If it has, it sets w->replan and w->has_new_specs. */
 void fallbacks_update(struct world *w);
 void fallback_free(struct world *w, struct config *c);
+/* ANNOTATION_SOURCE for the spec that the row is to get. */
+json_t *row_encode_source(const struct row *row);
+/* text may be NULL. */
+void row_read_source(struct row *row, const char *text);
 /* Whether the fallback of c should own this node, for which c has this variant. has_it: the NodeConfig has that variant. */
 bool fallback_takes(const struct config *c, const struct row *row, const struct variant *wanted,
 	bool has_it);

@@ -36,7 +36,7 @@ uint64_t version_of(const json_t *object)
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
 JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
-	{ANNOTATION_RETRY, NULL}, {LEDGER_RELEASE, NULL});
+	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -247,6 +247,7 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 	row->is_foreign = !row->is_adopted && !find_annotation(object, ANNOTATION_RANGES);
 	row->whole_ranges = services_hash(find_annotation(object, ANNOTATION_RANGES));
 	row->changed_in_boot = services_hash(find_annotation(object, ANNOTATION_BOOT));
+	row_read_source(row, find_annotation(object, ANNOTATION_SOURCE));
 	row->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	row->version = version_of(object);
 	if (row->version >= row->write.expected || !str_equal(row->uid, uid))

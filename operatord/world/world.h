@@ -109,6 +109,8 @@ struct row {
 	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
+	uint64_t source_name; /* hash of the name in ANNOTATION_SOURCE */
+	int64_t source_generation;
 	uint64_t whole_ranges, changed_in_boot; /* the same of ANNOTATION_RANGES and ANNOTATION_BOOT */
 	struct node_status status;
 

@@ -129,9 +129,10 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
-	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss*}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
+	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss* so}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, row_wanted_services(w->world, row),
-		ANNOTATION_RANGES, row->variant->annotation, "spec", variant_render(row->variant, &row->holding.part));
+		ANNOTATION_RANGES, row->variant->annotation, ANNOTATION_SOURCE, row_encode_source(row), "spec",
+		variant_render(row->variant, &row->holding.part));
 
 	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
 		on_node_written);
@@ -155,6 +156,8 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
 	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_RANGES, json_string(row->variant->annotation));
+	if (row->step == STEP_REPLACE && !row->write.is_only_part)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SOURCE, row_encode_source(row));
 	if (row->write.is_only_part || row->report == REPORT_NONE)
 		return;
 	if (row->boot_id)

@@ -187,6 +187,23 @@ def test_fallback_has_no_former_addresses(played):
     played.start_pods("a", "lan", 3)
 
 
+@pytest.mark.usefixtures("operator")
+def test_older_spec_is_replaced_but_a_later_one_stays(played):
+    older = played.cluster.get(f"{NODES}/c")
+    played.configure(LAN, STORAGE)
+    played.wait_status("Complete", '"applied": 3')
+    played["b"].links = played["c"].links = ("eth0",)
+    played["a"].links = ("eth0", "eth1")
+    played.configure(ON_ETH1, STORAGE)
+    played.wait_status("Stopped")
+    played.configure(ON_ETH1, STORAGE, MISTAKE)
+    played.wait_status("has a mistake")
+    annotations = older["metadata"]["annotations"]
+    played.operator.patch(f"{NODES}/c", {"metadata": {"annotations": annotations}, "spec": older["spec"]})
+    played.wait(lambda: "storage" in played["c"].networks())
+    assert "a" in having(played, "eth1")
+
+
 def test_kstatus_follows_the_rollout(played, operator, kstatus):
     def now():
         return kstatus(played.cluster.get(f"{CONFIGS}/all"))

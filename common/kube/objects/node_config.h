@@ -64,6 +64,8 @@
 #define ANNOTATION_RANGES       "netclaim-ranges"
 /* Set by the operator with each change of a rollout: the bootID of the Node at that time. */
 #define ANNOTATION_BOOT         "netclaim-boot-id"
+/* Set by the operator with each spec: the name and generation of its ClusterConfig, as NAME/GENERATION. */
+#define ANNOTATION_SOURCE       "netclaim-source"
 /* The UID of a NodeConfig that another client has created. The operator writes it to become a manager of the object. */
 #define ANNOTATION_ADOPTED      "netclaim-adopted"
 
