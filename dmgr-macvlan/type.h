@@ -55,7 +55,8 @@ struct child_state {
 	struct strlist sources;
 	char *parent_device;
 	struct rec_bool host_access;
-	struct rec_bool is_parent_given; /* by its group: it says nothing about the default route */
+	struct rec_bool
+		is_parent_given; /* by its group: it says nothing about the default route */
 	/* of a prepared child */
 	struct rec_int ifindex; /* in a pod, if it is free there */
 	char *mac;              /* NULL: the parent's */

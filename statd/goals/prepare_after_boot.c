@@ -51,10 +51,12 @@ static char *why_address_is_taken(const struct statd *s, const struct alloc_row 
 		const struct rec_ip *address =
 			row_is_from_boot(other)
 				? NULL
-				: rows_shared_address(&s->config.spec.address_pools, row, other);
+				: rows_shared_address(
+					  &s->config.spec.address_pools, row, other);
 
 		if (address)
-			return xasprintf("another pod of this node has its address %s", address->text);
+			return xasprintf(
+				"another pod of this node has its address %s", address->text);
 	}
 	return NULL;
 }

@@ -49,13 +49,13 @@ class Annotated:
         self.beside, self.ids = beside, itertools.count()
         self.names, self.installed = (f"pod-{n}" for n in itertools.count()), []
 
-    def install(self, *networks, **option):
+    def install(self, *networks, wait=0, **option):
         done = chart(*networks, besideMultus=self.beside, **option)
         assert done.returncode == 0, done.stderr
         self.installed = [found for found in yaml.safe_load_all(done.stdout) if found]
         self.cluster.apply(*self.installed)
         plain = [{k: v for k, v in network.items() if k != "definitions"} for network in networks]
-        start(self.node, self.played, self.world, *plain, wait=0)
+        start(self.node, self.played, self.world, *plain, wait=wait)
         wait_for(lambda: ".multus" in json.dumps(self.admit("lan", dry=True)), 30, "the policy")
         if not self.beside:
             wait_for(lambda: "message" in self.admit("none", dry=True), 30, "the refusals")

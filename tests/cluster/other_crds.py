@@ -44,6 +44,7 @@ def as_cilium(path, version):
         del schema["properties"]["status"], version["subresources"]
     else:
         keep_only(schema["properties"]["spec"], {"nodeSelector": None, "spec": CILIUMS_SPEC})
+        del schema["properties"]["status"]["default"]
         keep_only(schema["properties"]["status"], {"conditions": dict.fromkeys(CONDITION.split())})
 
 

@@ -120,9 +120,9 @@ def test_network_of_a_cluster(operator, cluster, prepare_web):
     wrong = network | {"range": "192.0.3.1-192.0.3.9"}
     operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"networks": [wrong]}}})
     wait_for(
-        lambda: "network lan: range: 192.0.3.1 is no" in str(node.conditions()),
+        lambda: "network lan: range: 192.0.3.1 is no" in str(operator.status("all")),
         30,
-        node.conditions,
+        lambda: operator.status("all"),
     )
     cluster.ok("DELETE", f"{CONFIGS}/all")
     node.wait_published()

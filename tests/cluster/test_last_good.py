@@ -199,7 +199,9 @@ def test_older_spec_is_replaced_but_a_later_one_stays(played):
     played.configure(ON_ETH1, STORAGE, MISTAKE)
     played.wait_status("has a mistake")
     annotations = older["metadata"]["annotations"]
-    played.operator.patch(f"{NODES}/c", {"metadata": {"annotations": annotations}, "spec": older["spec"]})
+    played.operator.patch(
+        f"{NODES}/c", {"metadata": {"annotations": annotations}, "spec": older["spec"]}
+    )
     played.wait(lambda: "storage" in played["c"].networks())
     assert "a" in having(played, "eth1")
 
@@ -225,7 +227,7 @@ def test_kstatus_follows_the_rollout(played, operator, kstatus):
     wait("Current")
     assert played.wait_status("Complete")["nodes"]["notReady"] == 1
 
-    restart(played, operator).stop()
+    operator.stop()
     played.cluster.ok("DELETE", f"{CONFIGS}/all")
     played.configure(LAN)
     assert now().startswith("InProgress"), "no operator has seen it"

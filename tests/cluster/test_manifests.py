@@ -175,7 +175,7 @@ def test_condition_of_a_group(server):
     """Is written through the status and nowhere else."""
     given, condition = cluster_config({}), CONFLICT
     stored = server.create({**given, "status": {"conditions": [condition]}})
-    assert "status" not in stored
+    assert stored["status"] == {"observedGeneration": -1}
     path = f"{path_of(given)}/{given['metadata']['name']}"
     changed = {**stored, "status": {"conditions": [condition]}, "spec": {"spec": {"driverName": "other"}}}
     stored = server.ok("PUT", f"{path}/status", changed)

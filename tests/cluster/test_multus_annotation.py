@@ -184,7 +184,7 @@ def test_default_network_can_be_refused(pods):
 
 def test_pod_with_a_node_name(pods):
     """It starts on a cordoned node, as it would without the policy, and keeps its own affinity."""
-    pods.install(LAN)
+    pods.install(LAN, wait=10)  # a cordoned node gets an address only when a pod needs one
     name, path = pods.node.node, f"/api/v1/nodes/{pods.node.node}"
     pods.cluster.ok("PATCH", path, {"spec": {"unschedulable": True}}, content_type=MERGE_PATCH)
     assert "net1" in pods.run("lan", nodeName=name).links()

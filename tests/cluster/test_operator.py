@@ -72,7 +72,7 @@ def test_equal_age_is_decided_by_name(netclaim):
 
 
 def test_start_with_existing_objects(netclaim):
-    """Equal: untouched. Different: replaced, with its labels kept. Not selected: deleted, with an Event."""
+    """Equal: its spec is untouched. Different: replaced, with its labels kept. Not selected: deleted, with an Event."""
     for node in ("n1", "n2", "n3"):
         netclaim.make_node(node, role="b" if node == "n3" else "a")
     netclaim.make_config("c1", role("a"))
@@ -84,7 +84,7 @@ def test_start_with_existing_objects(netclaim):
     since = netclaim.cluster.mark()
     operator = netclaim.start()
     netclaim.wait_owners(n1="c1", n2="c1")
-    assert netclaim.cluster.get(f"{NODES}/n1")["metadata"]["resourceVersion"] == equal["metadata"]["resourceVersion"]
+    assert netclaim.cluster.get(f"{NODES}/n1")["metadata"]["generation"] == equal["metadata"]["generation"]
     assert netclaim.cluster.get(f"{NODES}/n2")["metadata"]["labels"] == {"kept": "yes"}
     operator.wait_log("deleted a NodeConfig that the operator had not made.*node=n3")
     operator.wait_log("replaced a NodeConfig that the operator had not made.*node=n2")
@@ -94,7 +94,7 @@ def test_start_with_existing_objects(netclaim):
         return {(e["reason"], e["regarding"]["name"]) for e in found if e["reportingController"] == "netclaim-operatord"}
     wait_for(lambda: {("Deleted", "n3"), ("Deleted", "no-node"), ("Replaced", "n2")} <= events(), 30, "the events")
     assert sorted(netclaim.writes(since, configs_only=True)) == [
-        ("delete", NODE_CONFIGS, "n3"), ("delete", NODE_CONFIGS, "no-node"), ("patch", NODE_CONFIGS, "n2")]
+        ("delete", NODE_CONFIGS, "n3"), ("delete", NODE_CONFIGS, "no-node"), ("patch", NODE_CONFIGS, "n1"), ("patch", NODE_CONFIGS, "n2")]
 
 
 def test_nodes_move_and_go(netclaim):
@@ -426,7 +426,7 @@ def test_rollout_stops_at_a_node_that_takes_too_long(netclaim):
     netclaim.wait_rollout("c1", "Complete", applied=2)
     netclaim.patch(f"{CONFIGS}/c1", {"spec": {"spec": spec_of("new")}})
     condition = netclaim.wait_rollout("c1", "Stopped", "does not run the configuration in time", updated=1, applied=0)
-    assert condition["message"].endswith("check that netclaim runs there")
+    assert "check that netclaim runs there. The last good" in condition["message"]
     [slow] = [node for node, pool in netclaim.owners().items() if pool == "new"]
     netclaim.report(slow)
     netclaim.wait_owners(n1="new", n2="new")

@@ -91,8 +91,8 @@ def test_refusal_names_the_network(real_node, played, plugin, world):
     ]
     for networks, words in mistakes:
         played.configure(IOT, LAN, *networks)
-        played.wait_status("refuses", words)
-        [line] = [line for line in plugin("networks").splitlines() if "refuses" in line]
+        played.wait_status("has a mistake", words)
+        [line] = [line for line in plugin("networks").splitlines() if "has a mistake" in line]
         assert words in line and "spec." not in line, line
 
 

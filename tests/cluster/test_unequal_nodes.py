@@ -172,9 +172,9 @@ def test_release_of_a_node_without_netclaim(played, plugin, cluster, namespace):
     assert done.returncode == 0 and "kubectl netclaim release a" in done.stdout, done.stdout
 
     labels = {"app.kubernetes.io/name": "netclaim"}
-    cluster.make_pod(namespace, "netclaim", node="a", metadata={"labels": labels})
+    cluster.make_pod("kube-system", "netclaim", node="a", metadata={"labels": labels})
     assert "still on node a" in plugin("release a", 1)
-    cluster.delete_pod(namespace, "netclaim")
+    cluster.delete_pod("kube-system", "netclaim")
 
     claims = f"/apis/resource.k8s.io/v1/namespaces/{namespace}/resourceclaims"
     spec = {"devices": {"requests": [{"name": "dns", "exactly": {"deviceClassName": "dns"}}]}}

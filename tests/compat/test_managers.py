@@ -120,7 +120,9 @@ def test_child_has_its_address_after_a_boot_into_this_build(procs, rundir, world
     if source == "dhcp":
         node.serve()
     procs.build = old.build
-    node.start_on_lan(pool={source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]})
+    node.start_on_lan(
+        pool={source: {"ranges": [RANGE | first], "ipam": plugin, "dhcp": {}}[source]}
+    )
     with node.claim(OF_POOL, 1):
         use = node.claim(OF_POOL).__enter__()
     before = addresses_of(use.pod)
