@@ -577,6 +577,7 @@ static void refuse(struct prepare *p, const struct err *why)
 
 	if (err.kind == ERR_INVALID && err_is_at(&err, "parameters"))
 		(void)err_advise(&err, CURE_OF_SETTING);
+	refusal_after_boot(s, p->ref.uid, &err);
 	tell_later_ones(p, &err);
 	(void)err_locate(&err, "claim %s/%s", p->ref.namespace, p->ref.name);
 	LOG(WARN,

@@ -117,6 +117,36 @@ static int review_items(
 	return 0;
 }
 
+void refusal_after_boot(struct statd *s, const char *claim_uid, struct err *err)
+{
+	cleanup_strlist struct strlist keys = {0};
+	bool has_news = false;
+
+	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {
+		const struct alloc_row *row = alloc_row_of(at);
+		cleanup_free char *removed = NULL;
+
+		if (!row_is_from_boot(row))
+			continue;
+		strlist_add(&keys, at->key);
+		removed = row_removed_network(&s->config, &s->tables, row);
+		if (removed)
+			(void)err_set(err, err->kind,
+				"%s: add it again or correct its nodeSelector, or delete the pod",
+				removed);
+	}
+	for (size_t i = 0; i < keys.n; i++) {
+		struct alloc_row row;
+
+		if (!row_take(s, keys.v[i], &row))
+			continue;
+		row_set_problem(&row, err->message);
+		has_news |= row_put(s, &row);
+	}
+	if (has_news)
+		(void)status_follow_claim(s, claim_uid, STATUS_DELAY_MS);
+}
+
 int plan_review_after_boot(
 	struct statd *s, const struct plan_rules *rules, struct plan *plan, struct err *err)
 {

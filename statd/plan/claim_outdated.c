@@ -179,6 +179,21 @@ char *row_outdated_child(const struct tables *tables, const struct alloc_row *ro
 	return why ? why : row_outdated_link(tables, row);
 }
 
+/* The devices of a network are in the group of its name. */
+char *row_removed_network(
+	const struct node_config *config, const struct tables *tables, const struct alloc_row *row)
+{
+	cleanup_free char *group = NULL;
+
+	if (!row->logical_pool || !row->prepared->attributes ||
+		pool_of_row(&config->spec, row) || device_row_get(tables, row->device_name))
+		return NULL;
+	group = attribute_text(row->prepared, "group");
+	return str_equal(group, row->logical_pool)
+		       ? xasprintf("this node no longer has the network %s", group)
+		       : NULL;
+}
+
 bool row_runs_on_outdated_child(const struct tables *tables, const struct alloc_row *row)
 {
 	cleanup_free char *why =

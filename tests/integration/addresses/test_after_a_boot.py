@@ -222,9 +222,28 @@ def test_limits_of_today_apply(node):
     boot(node, use, network=LAN | {"limits": [{"namespaces": ["other"]}]})
     with pytest.raises(mprpc.Error, match="namespace default"):
         use.prepare()
+    assert "namespace default" in problem_of(node)
     node.change_spec(networks=[LAN])
     with use:
         assert addresses_of(use.pod) == ["192.0.2.200"]
+
+
+def test_network_is_taken_from_the_node_and_given_back(node, world):
+    def conditions():
+        return {each["status"] for each in use.claim.status[0]["conditions"]}
+
+    use = started(node, LAN)
+    change(node, use, ON_WIRE | {"name": "other"})
+    assert "no longer has the network lan. The pod keeps" in problem_of(node)
+    boot(node, use)
+    with pytest.raises(mprpc.Error, match="no longer has the network lan: add it again"):
+        use.prepare()
+    assert "add it again" in problem_of(node)
+    wait_for(lambda: conditions() == {"False"}, 10, lambda: use.claim.status)
+    node.change_spec(networks=[LAN])
+    with use:
+        assert source_seen(use.pod, world.peer, ROUTER[0]) == "192.0.2.200" and not kinds(node)
+        wait_for(lambda: conditions() == {"True"}, 10, lambda: use.claim.status)
 
 
 def test_pod_that_runs_is_not_planned_anew(node):
