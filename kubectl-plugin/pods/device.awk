@@ -50,7 +50,7 @@ function add_device(claim, device,    key, network, problem, kind, twin, reason)
 	if (node in is_down)
 		problem = "its node is not Ready: start the node, or if it stays off, run \"kubectl netclaim release " node "\""
 	else if (problems[key] == "" && (key in prepared) && knows_classes && (claim, 1) in requests && index(requests[claim, 1], "." driver) && !(requests[claim, 1] in classes))
-		problem = requests[claim, 1] ~ /\.multus\./ ? "netclaim no longer serves its annotation: create the pod again" : "its network was removed: the pod keeps this interface, but a new pod cannot get one"
+		problem = requests[claim, 1] ~ /\.multus\./ ? "netclaim no longer serves its annotation: create the pod again" : "its network was removed: the pod keeps this interface, but cannot start again after a reboot"
 	else if (is_on_host && interface_of[key] problems[key] != "") {
 		kind = "final"
 		problem = "a pod with hostNetwork: true cannot have a network interface of its own: remove hostNetwork, or the network"

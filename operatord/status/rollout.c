@@ -68,6 +68,11 @@ static void count_report(struct pass *p, struct row *row, struct config *c)
 	if (row->is_down) {
 		if ((row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK) && !config_is_proven(c))
 			count_obstacle(p, row, c);
+		/* It got the change while it was off, and must not boot into it. */
+		if (c->fallback && row->report == REPORT_PENDING && row->status.is_stale) {
+			row->is_set_back = true;
+			p->next = p->now;
+		}
 		return;
 	}
 	switch (row->report) {

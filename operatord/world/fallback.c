@@ -23,7 +23,7 @@ static bool stop_has_hash(const struct config *c, const char *member, uint64_t h
 
 /* --- what is remembered ------------------------------------------------------------------- */
 
-/* The status lags behind the operator, and an older CRD drops the member. So only a change of it is taken. */
+/* Copies a member of the status into *own, but only if it has changed: *own may be newer than the status, and an older CRD drops the member. */
 static void follow_member(
 	json_t **own, const char *name, const json_t *before, const json_t *now)
 {
@@ -103,7 +103,7 @@ void fallback_free(struct world *w, struct config *c)
 	w->replan = w->has_new_specs = true;
 }
 
-/* No object has a slash in its name. */
+/* The slash keeps the fallback's name apart from those of all ClusterConfigs. */
 static void fallback_new(struct world *w, struct config *c, const char *text)
 {
 	json_auto_t *spec = json_loads(text, JSON_ALLOW_NUL, NULL);
@@ -148,7 +148,8 @@ void row_read_source(struct row *row, const char *text)
 	row->source_generation = slash ? strtoll(slash + 1, NULL, 10) : 0;
 }
 
-/* As after a restore of the NodeConfig. A later spec is one that works on this node, from another change that has stopped. */
+/* Whether the NodeConfig has an older spec than the last good one, as after a restore. A newer spec may stay: it is from an earlier stopped
+ * rollout, and works on this node. */
 static bool predates_fallback(
 	const struct config *c, const struct row *row, const struct variant *old)
 {
@@ -167,7 +168,7 @@ static bool has_ranges_of(const struct variant *v, const struct supply *old)
 	return false;
 }
 
-/* A node that the rollout has not reached keeps its spec, but gets its part from the new one. So a larger range reaches it at once.
+/* A node that the rollout has not reached keeps its spec, but gets its addresses from the ranges of the new one. So a larger range reaches it at once.
  * It needs the fallback only if the new spec has taken addresses from a network. */
 bool fallback_takes(const struct config *c, const struct row *row, const struct variant *wanted,
 	bool has_it)

@@ -23,7 +23,7 @@ static bool can_plan_anew(const struct statd *s, const struct plan *plan)
 	return true;
 }
 
-/* Without its row, a device is in the first pool whose filter takes it. */
+/* A device that is planned anew joins the first pool that selects it, which must be its old one. */
 static bool stays_in_pool(const struct statd *s, const struct plan_item *item)
 {
 	const struct alloc_row *row = item->reuse;
@@ -61,8 +61,8 @@ static char *why_address_is_taken(const struct statd *s, const struct alloc_row 
 	return NULL;
 }
 
-/* A changed parent is no reason, because a boot may rename it: the manager follows that.
- * anew may be NULL. */
+/* Why the device cannot be set up as before the boot; NULL if it can. Parents are not compared: the
+ * manager always takes the present one. anew: what a new pod would get, or NULL if that is unknown. */
 static char *why_planned_anew(
 	const struct statd *s, const struct alloc_row *row, const struct plan_item *anew)
 {

@@ -22,7 +22,7 @@ static bool spans_have(const json_t *spans, struct ip ip)
 	return false;
 }
 
-/* An operator of release 0.6.0 does not pass on the whole ranges. Only the subnet is known then. */
+/* An operator of release 0.6.0 tells a node only its own part of the ranges. Then the subnet decides. */
 static bool ranges_have(const struct node_config *config, bool has_operator,
 	const struct address_pool *pool, const struct rec_ip *address)
 {
@@ -136,7 +136,7 @@ static char *attribute_text(const struct device *device, const char *name)
 		      : xstrdup_opt(json_string_value(json_at(all, name, "string")));
 }
 
-/* Only a child has a parent. A row lacks its attributes until its manager has restored it. */
+/* Compares only links that dmgr-macvlan creates. A row lacks its attributes until its manager has restored it. */
 static char *outdated_attribute(const struct tables *tables, const struct alloc_row *row,
 	const char *name, const char *noun)
 {
@@ -180,8 +180,8 @@ char *row_outdated_child(const struct tables *tables, const struct alloc_row *ro
 }
 
 /* The devices of a network are in the group of its name. */
-char *row_removed_network(
-	const struct node_config *config, const struct tables *tables, const struct alloc_row *row)
+char *row_removed_network(const struct node_config *config, const struct tables *tables,
+	const struct alloc_row *row)
 {
 	cleanup_free char *group = NULL;
 

@@ -21,8 +21,8 @@ char *row_outdated_parent(const struct tables *tables, const struct alloc_row *r
 char *row_outdated_link(const struct tables *tables, const struct alloc_row *row);
 /* Either of these. */
 char *row_outdated_child(const struct tables *tables, const struct alloc_row *row);
-char *row_removed_network(
-	const struct node_config *config, const struct tables *tables, const struct alloc_row *row);
+char *row_removed_network(const struct node_config *config, const struct tables *tables,
+	const struct alloc_row *row);
 bool row_runs_on_outdated_child(const struct tables *tables, const struct alloc_row *row);
 /* anew: the plan for the same device, without its row. */
 char *row_outdated_parameter(const struct node_config *config, const struct alloc_row *row,

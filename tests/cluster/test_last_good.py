@@ -206,6 +206,18 @@ def test_older_spec_is_replaced_but_a_later_one_stays(played):
     assert "a" in having(played, "eth1")
 
 
+@pytest.mark.usefixtures("operator")
+def test_node_that_got_the_change_while_it_was_off_is_set_back(played):
+    played["a"].links, played["b"].links = ("eth0", "eth1"), ("eth0",)
+    played["b"].is_reachable = False  # it answers last
+    played.power_off("c")
+    played.configure(ON_ETH1)
+    played.wait(lambda: having(played, "eth1") == {"a", "b", "c"})
+    played["b"].is_reachable = True
+    played.wait_status("Stopped", "node b")
+    played.wait(lambda: having(played, "eth1") == {"a", "b"})
+
+
 def test_kstatus_follows_the_rollout(played, operator, kstatus):
     def now():
         return kstatus(played.cluster.get(f"{CONFIGS}/all"))

@@ -100,7 +100,7 @@ def test_diagnose_checks_the_filter_of_the_other_pod(cluster, upgrade):
     )
     assert "Likely cause" not in plugin(cluster, f"diagnose {name} {closed}:53")
     upgrade()
-    wait_plugin(cluster, "pods", "its network was removed: the pod keeps this interface")
+    wait_plugin(cluster, "pods", "but cannot start again after a reboot")
 
 
 def test_lease_of_a_pod_whose_network_is_deleted(cluster, upgrade):
