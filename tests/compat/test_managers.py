@@ -287,7 +287,7 @@ def test_record_of_version_4(procs, rundir, world, old, new):
     procs.build = old.build
     node.start_networks(NETWORK | {"parameters": {"interface": {"sourceRoutingOnly": True}}})
     with Use(node, "lan-0", None) as use:
-        records = node.records()
+        records = without_origins(node.records())
         assert [record["version"] for record in records.values()] == [4]
         for release in new, old:
             update(node, release)

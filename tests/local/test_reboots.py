@@ -99,7 +99,7 @@ def test_mistake_in_another_network_does_not_keep_pods_down(cluster):
     path = cluster.desk / "values.json"
     path.write_text(json.dumps({"networks": [LAN, MISTAKE]}))
     cluster.shell(f"! helm upgrade {' '.join(HELM)} k8s --values={path} --wait --timeout=20s")
-    assert "10.41.0.10" in cluster.shell("! kubectl netclaim status")
+    assert "10.41.0.10" in cluster.shell("! k8s/kubectl-netclaim status")
     reboot(cluster, *NODES)
     let_pods_start(
         cluster, lambda: addresses(cluster, "192.168.1.") == before, "the same addresses"
@@ -126,7 +126,9 @@ def test_address_and_parent_belong_to_the_same_segment(cluster, request):
     apply(cluster, moved)
     assert answers(old)
     mark = f"no longer has the address {old}"
-    wait_for(lambda: mark in cluster.shell("kubectl netclaim pods || true"), SECONDS, "the mark")
+    wait_for(
+        lambda: mark in cluster.shell("k8s/kubectl-netclaim pods || true"), SECONDS, "the mark"
+    )
     reboot(cluster, NODES[1])
     plug(NODES[1], "port2")
     [address] = let_pods_start(cluster, lambda: addresses(cluster, "10.3"), "the pod")
@@ -225,7 +227,7 @@ def test_rejected_tokens(cluster, tmp_path):
     try:
         cluster.restart()
         wait_for(lambda: not any(map(cluster.is_serving, NODES)), SECONDS, "degraded nodes")
-        printed = cluster.shell("! kubectl netclaim status")
+        printed = cluster.shell("! k8s/kubectl-netclaim status")
         assert "cannot use the API server" in printed and "401" in printed
         assert all(map(answers, peers))
     finally:

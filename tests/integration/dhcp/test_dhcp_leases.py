@@ -264,6 +264,11 @@ def test_lease_ends_while_ipam_dhcp_hangs(node, rundir, monkeypatch):
 @pytest.mark.slow
 def test_lease_that_nothing_renews(node, rundir, monkeypatch):
     """The chart removes both daemons with the last network that has dhcp."""
+
+    def of_lease():
+        """The pod is also outdated, because its network has a range now."""
+        return [kind for kind in kinds(node) if kind != "outdated"]
+
     server = node.serve()
     node.start_networks(BY_DHCP)
     with db_0(node) as use:
@@ -274,7 +279,7 @@ def test_lease_that_nothing_renews(node, rundir, monkeypatch):
         clock = restart_with_clock(node, rundir, monkeypatch, "statd")
         use.attach()
         assert "1 device still has a lease" in node.statctl("status")
-        wait_for(lambda: kinds(node) == ["not-renewed"], 20, "the problem")
+        wait_for(lambda: of_lease() == ["not-renewed"], 20, "the problem")
         assert addresses_of(use.pod) == address
         assert "Cure: run ipam-dhcp" in node.statctl("diagnose", "db-0")
         server.stop()
@@ -283,11 +288,11 @@ def test_lease_that_nothing_renews(node, rundir, monkeypatch):
 
         clock.jump(3600)
         clock.let_pass(3600)
-        wait_for(lambda: kinds(node) == ["no-lease"] and not addresses_of(use.pod), 10, "the end")
+        wait_for(lambda: of_lease() == ["no-lease"] and not addresses_of(use.pod), 10, "the end")
 
         node.start_daemon("netnsd-dhcp")
         node.start_daemon("ipam-dhcp")
-        wait_for(lambda: not kinds(node) and addresses_of(use.pod) == address, 10, "the lease")
+        wait_for(lambda: not of_lease() and addresses_of(use.pod) == address, 10, "the lease")
         wait_for(lambda: " db-0 " in server.leases.read_text(), 5, "the host name")
 
 

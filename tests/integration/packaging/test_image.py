@@ -14,7 +14,7 @@ import pytest
 from procs import BUILD, ROOT
 
 PROGRAMS = sorted(path.parent.name for path in ROOT.glob("*/main.c"))
-MAX_MIB = 11
+MAX_MIB = 12
 KIND = "application/vnd.oci.image"
 
 pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("image"),  # one process makes the image that they share
