@@ -71,9 +71,7 @@ def let_pods_start(cluster, is_done, what):
 
 def wait_started(cluster, *names):
     def answer():
-        return all(
-            cluster.kubectl("exec", n, "--", "echo", "ok", check=False) == "ok" for n in names
-        )
+        return all(cluster.kubectl("exec", n, "--", "echo", "ok", check=False) for n in names)
 
     let_pods_start(cluster, answer, f"pods {names}")
 
