@@ -105,7 +105,9 @@ def test_way_over_and_back(cluster, follow):
     cluster.create(left)
     lan_pods.wait_running(cluster, "left")
     follow("Convert the definitions", "Run beside Multus")
-    assert "served by Multus" in problem_of("left") and "0 with a problem" in summary()
+    # The two pods of the quick start have addresses outside the range that lan has now.
+    wait_for(lambda: "2 with a problem" in summary(), SECONDS, summary)
+    assert "served by Multus" in problem_of("left") and "default/left" not in summary()
     assert answers() and MAC in cluster.run("ip", "neighbor", "show", ADDRESS)
     assert not refuses_unknown()
 
@@ -118,7 +120,7 @@ def test_way_over_and_back(cluster, follow):
     # A pod that has its interface from Multus has no Event, and must be listed too.
     cluster.kubectl("delete", "events", "--field-selector=involvedObject.name=left")
     wait_for(lambda: "default/left: left by Multus" in summary(), SECONDS, summary)
-    assert "1 with a problem" in summary()
+    assert "3 with a problem" in summary()
     command = "kubectl run x --image=busybox --annotations=v1.multus-cni.io/default-network=lan"
     assert "Warning" in cluster.shell(f"{command} --dry-run=server 2>&1")
     default, own = run_job(cluster)
