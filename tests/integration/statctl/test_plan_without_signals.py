@@ -37,7 +37,8 @@ def test_pod_of_plan_answers(rundir, world, confine):
     command = world.node.inside(BUILD / "statctl", "agent", "--runtime-dir", rundir / "run")
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "text": True}
     pipes["stderr"] = subprocess.PIPE  # it stays open until the last child has ended
-    with subprocess.Popen(command, preexec_fn=confine, start_new_session=True, **pipes) as agent:
+    pipes["preexec_fn"] = confine
+    with subprocess.Popen(command, start_new_session=True, **pipes) as agent:
         try:
             answer, _ = agent.communicate(json.dumps({"plan": config_of([NETWORK])}), patient(15))
         except subprocess.TimeoutExpired:
