@@ -75,7 +75,10 @@ static void on_drain(uv_timer_t *timer)
 	struct curl_uv *c = timer->data;
 	int running;
 
-	CURL_IGNORE_DEPRECATION(must(curl_multi_socket_all(c->multi, &running));)
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wdeprecated-declarations"
+	must(curl_multi_socket_all(c->multi, &running));
+#pragma GCC diagnostic pop
 	c->progress(c->ctx);
 }
 

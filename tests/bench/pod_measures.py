@@ -16,7 +16,7 @@ import sys
 import time
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.path += [str(HERE.parent / name) for name in ("lib", "cluster", "e2e", "local")]
+sys.path += [str(HERE.parent / name) for name in ("lib", "compat", "cluster", "e2e", "local")]
 import idle_driver  # noqa: E402
 from procs import wait_for  # noqa: E402
 from report import median  # noqa: E402
