@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/world/fallback.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 #include "common/base/siphash.h"
@@ -96,6 +97,7 @@ void fallback_free(struct world *w, struct config *c)
 
 	if (!fallback)
 		return;
+	assert(w->configs);
 	HASH_DELETE(hh, w->configs, fallback);
 	node_spec_fini(&fallback->spec);
 	free(fallback->name);
