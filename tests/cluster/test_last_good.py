@@ -65,7 +65,7 @@ def as_lua(value):
 
 def health_check():
     page = (ROOT / "docs/installation.md").read_text()
-    block = re.search(r"resource\.customizations\.health.*?(?=```)", page, re.DOTALL)[0]
+    block = re.search(r"resource\.customizations\.health\S+: .*?(?=```)", page, re.DOTALL)[0]
     [script] = yaml.safe_load(block).values()
     return script
 

@@ -116,7 +116,7 @@ def test_way_over_and_back(cluster, follow):
     wait_for(
         lambda: "it lacks an interface" in problem_of("left"), SECONDS, lambda: problem_of("left")
     )
-    assert "default/left: AttachFailed" in summary()
+    assert "default/left: it lacks an interface" in summary()
     # A pod that has its interface from Multus has no Event, and must be listed too.
     cluster.kubectl("delete", "events", "--field-selector=involvedObject.name=left")
     wait_for(lambda: "default/left: left by Multus" in summary(), SECONDS, summary)
