@@ -70,7 +70,7 @@ with their present part of the addresses:
 
 - A new node.
 - A node that has refused the change or lost a network by it, once it is not Ready or has rebooted. Until then it keeps the change, so that it can
-  still show that the change works. The annotation _netclaim-boot-id_ of its NodeConfig tells the boots apart.
+  still show that the change works. The annotation _netclaim-boot-id_ of its NodeConfig records in which boot the node got the change.
 - A node that is not Ready and has not reported on the change.
 - A node that the rollout has not reached, if the change has taken addresses from one of its networks.
 - A node whose NodeConfig is older than that spec, as after a restore. Its annotation _netclaim-source_ names the ClusterConfig and its generation.

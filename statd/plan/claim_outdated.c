@@ -22,7 +22,7 @@ static bool spans_have(const json_t *spans, struct ip ip)
 	return false;
 }
 
-/* An operator of release 0.6.0 tells a node only its own part of the ranges. Then the subnet decides. */
+/* An operator of release 0.6.0 gives a node only its own part of the ranges. Then the subnet decides. */
 static bool ranges_have(const struct node_config *config, bool has_operator,
 	const struct address_pool *pool, const struct rec_ip *address)
 {
