@@ -26,8 +26,9 @@ static int check_nic(const char *text, struct err *err)
 
 static RECORD(rec_sriov_iface, struct sriov_iface, "an interface", NULL,
 	"a physical function whose virtual functions are made at start",
-	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_link_pattern,
-		"The name, an alternative name or the MAC address of the PF's interface, or a pattern."),
+	REC_STR(struct sriov_iface, if_name, "ifName", REC_REQUIRED, 0, check_adapter_pattern,
+		"The name, an alternative name or the MAC address of the PF's interface, the PF's PCI address, "
+		"or a pattern."),
 	REC_INT(struct sriov_iface, vf_count, "vfCount", REC_OPTIONAL, 0, PCI_MAX_VFS,
 		"The number of VFs to create if the PF has none. Existing VFs are kept. The default is 0. In "
 		"a cluster the field cannot be changed."),

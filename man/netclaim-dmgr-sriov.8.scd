@@ -108,7 +108,8 @@ _ifaces_ (list of up to 1024)
 	_onlyIfaces_ is set.
 
 _ifaces[].ifName_ (text, required)
-	The name, an alternative name or the MAC address of the PF's interface, or a pattern.
+	The name, an alternative name or the MAC address of the PF's interface, the PF's PCI address, or a
+	pattern.
 
 	A pattern is written as in _nics_. With a pattern or a MAC address, the entry applies to each matching
 	PF that supports SR-IOV, including PFs that are plugged in later. If two entries give one PF different

@@ -75,7 +75,8 @@ A metric whose text begins with "Whether" is 1 or 0.
 	An example is a search for devices that were left on the host.
 
 *netclaim_devices*{manager,pool} (gauge)
-	Devices that the managers report.
+	Devices that the managers report. VFs that networks share are counted once, under the name of their
+	vfPool.
 
 	_manager_ is the type of the device manager. _pool_ is the pool from the configuration, or empty if the
 	device is not offered.

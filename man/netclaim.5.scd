@@ -197,7 +197,9 @@ _type_ (_macvlan_, _ipvlan_, _bridge_, _sriov_, _nic_ or _infiniband_)
 
 _parent_ (text, up to 127 bytes)
 	An interface of the node, given by its name, a pattern or its MAC address. For _macvlan_ and _ipvlan_
-	the default is the interface of the default route. The other types have no default.
+	the default is the interface of the default route. The other types have no default. For _sriov_,
+	_infiniband_ and _nic_ it can be a PCI address. For the first two it can end in the numbers of the
+	network's VFs, as in _ens2f0#4-7_.
 
 	For _nic_ it can also be a PCI address or a pattern of PCI addresses. Such a pattern needs the domain
 	or the dot before the function; otherwise it is taken for MAC addresses. For _macvlan_, _ipvlan_ and
@@ -214,7 +216,8 @@ _mtu_ (integer, 68 to 65535)
 
 _count_ (integer, 1 to 4096)
 	The number of devices on a node, by default 64. For _sriov_ and _infiniband_ it is the number of VFs on
-	each adapter, by default all that the adapter has, or 8. Not for _nic_.
+	each adapter, by default all that the adapter has, or 8. If _parent_ has a range of VFs, it counts all
+	VFs of the adapter. Not for _nic_.
 
 	If the networks would exceed the node's limit of 4096 devices with the default, they get equal shares of
 	the devices that are left.
@@ -222,8 +225,9 @@ _count_ (integer, 1 to 4096)
 	In the mode _passthru_ the default is 1.
 
 	For _sriov_: if several networks have the identical _parent_, the first network gets the first VFs, and
-	the second network the next VFs; the default is 8 each. If only one network has that _parent_, it gets
-	all VFs by default. On an adapter without VFs, netclaim creates the VFs that the networks need, by
+	the second network the next VFs; the default is 8 each. These VFs come after the last range that a
+	_parent_ names on that adapter. Networks with one _vfPool_ count as one network. If only one network has
+	that _parent_, it gets all VFs by default. On an adapter without VFs, netclaim creates the VFs that the networks need, by
 	default 8 for each network, and brings the PF up.
 
 _shared_ (boolean)
@@ -345,6 +349,11 @@ _hostAccess_ (boolean)
 
 	Not for _bridge_, _sriov_ and _nic_. See *HOST ACCESS* in *netclaim-dmgr-macvlan*(8).
 
+_vfPool_ (text, up to 40 bytes)
+	A name for VFs that several networks or pools share. The node publishes these VFs once, with this name
+	as their attribute _pool_. A pod gets any free one, with the settings of the network or pool that its
+	class names in the parameter _pool_. By default the VFs are not shared.
+
 _resourceName_ (text)
 	A resource name, like _intel.com/sriov_, after which the PCIDEVICE variables of containers are named.
 	There is no default. It is required with _attach: multus_: a NetworkAttachmentDefinition names it in its
@@ -457,8 +466,8 @@ _filter.ifNames_ (list of up to 4096)
 	by their MAC addresses.
 
 _filter.pfNames_ (list of up to 4096)
-	Names, alternative names, MAC addresses or patterns of PFs. _pf0#0-3,7_ selects some of the VFs of pf0.
-	The list is ignored for dummy interfaces.
+	Names, alternative names, MAC addresses, PCI addresses or patterns of PFs. _pf0#0-3,7_ selects some of
+	the VFs of pf0. The list is ignored for dummy interfaces.
 
 _filter.parentIfNames_ (list of up to 4096)
 	Names of the parents of macvlan, ipvlan and VLAN interfaces. The list is ignored for VFs and whole NICs.
@@ -559,6 +568,11 @@ _rdma_ (boolean)
 
 _preferred_ (boolean)
 	With _true_, the pool takes its devices before the other pools. The default is _false_.
+
+_vfPool_ (text, up to 40 bytes)
+	A name for VFs that several networks or pools share. The node publishes these VFs once, with this name
+	as their attribute _pool_. A pod gets any free one, with the settings of the network or pool that its
+	class names in the parameter _pool_. By default the VFs are not shared.
 
 _resourceName_ (text)
 	A resource name, like _intel.com/sriov_, after which the PCIDEVICE variables of containers are named.

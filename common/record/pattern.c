@@ -18,6 +18,14 @@ bool pattern_is_name(const char *text)
 	return !pattern_has_wildcard(text) && !strchr(text, ':');
 }
 
+/* A name has no colon. A MAC address has no dot, and only two digits before its first colon. */
+bool pattern_is_pci(const char *text)
+{
+	return strchr(text, ':') &&
+	       (strchr(text, '.') || strcspn(text, ":") == strlen("0000") ||
+		       strspn(text, "0123456789abcdefABCDEF") > 2);
+}
+
 bool pattern_matches(const char *pattern, const char *text)
 {
 	cleanup_free char *mac = NULL;
@@ -64,4 +72,9 @@ int check_pci_pattern(const char *text, struct err *err)
 	return pattern_has_wildcard(text) && strchr(text, ':')
 		       ? check_pattern_with_colon(text, err)
 		       : check_pci_addr(text, err);
+}
+
+int check_adapter_pattern(const char *text, struct err *err)
+{
+	return (pattern_is_pci(text) ? check_pci_pattern : check_link_pattern)(text, err);
 }

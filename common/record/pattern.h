@@ -9,6 +9,8 @@
 bool pattern_has_wildcard(const char *text);
 /* Whether it is neither a pattern nor an address. */
 bool pattern_is_name(const char *text);
+/* Whether it is a PCI address, or a pattern of one. */
+bool pattern_is_pci(const char *text);
 
 /* A text matches itself, too. One with a colon is a MAC or PCI address: its case does not matter, and its pattern needs a
  * colon, so that "e*" means no address. NULL and "" match nothing. */
@@ -20,3 +22,5 @@ bool pattern_matches_link(
 int check_link_pattern(const char *text, struct err *err);
 /* A PCI address, or a pattern of one. */
 int check_pci_pattern(const char *text, struct err *err);
+/* Either of the two. */
+int check_adapter_pattern(const char *text, struct err *err);

@@ -148,9 +148,11 @@ RECORD(rec_pool_status, struct pool_status, "pool", NULL, "one configured pool",
 	REC_STR(struct pool_status, why_unavailable, "whyUnavailable", REC_OPTIONAL, 0, NULL,
 		"set if no pod of that network could start on this node"),
 	REC_INT(struct pool_status, free_devices, "freeDevices", REC_OPTIONAL, 0, INT64_MAX,
-		"how many more pods could get a device or a share on this node; set for a network, and for a pool with a shared device"),
+		"how many more pods could get a device or a share on this node; set for a network, and for a pool with a shared device or a vfPool"),
 	REC_INT(struct pool_status, free_addresses, "freeAddresses", REC_OPTIONAL, 0, INT64_MAX,
-		"of that network's ranges on this node, in the family that has fewest"));
+		"of that network's ranges on this node, in the family that has fewest"),
+	REC_STR(struct pool_status, vf_pool, "vfPool", REC_OPTIONAL, MAX_POOL, NULL,
+		"as configured; allocated then has only the devices of this pool's own claims"));
 
 RECORD(rec_pools_result, struct pools_result, "pools", NULL, "the configured pools",
 	REC_RECS(struct pools_result, pools, "pools", REC_ALWAYS, 0, struct pool_status,

@@ -107,7 +107,7 @@ struct status_result {
 };
 
 struct pool_status {
-	const char *name;
+	const char *name, *vf_pool;
 	struct packed *filter;
 	struct strlist devices, allocated; /* names; allocated is a part of devices */
 	struct strlist offer;

@@ -30,12 +30,29 @@ static void bring_up(
 		"interface %s: cannot be brought up: %s", link->name, err.message);
 }
 
+static bool names_pf(const char *pattern, const struct seen_pf *pf)
+{
+	return pattern_is_pci(pattern)
+		       ? pattern_matches(pattern, pf->addr)
+		       : pattern_matches_link(pattern, pf->name, &pf->altnames, pf->mac);
+}
+
+static bool names_link(const struct sriov *s, const char *pattern, const struct link_info *link)
+{
+	struct pci_pf pf;
+	struct err none;
+
+	if (!pattern_is_pci(pattern))
+		return pattern_matches_link(pattern, link->name, &link->altnames, link->mac);
+	return pci_pf_by_name(s->sys_fd, link->name, &pf, &none) == 0 &&
+	       pattern_matches(pattern, pf.addr);
+}
+
 /* Whether it names a physical function that a pod has. */
 static bool is_in_pod(const struct sriov *s, const char *pattern)
 {
 	LIST_FOR_EACH (const struct seen_pf, pf, &s->pfs)
-		if (!pf->ifindex && held_by_claim(s, pf->addr) &&
-			pattern_matches_link(pattern, pf->name, &pf->altnames, pf->mac))
+		if (!pf->ifindex && held_by_claim(s, pf->addr) && names_pf(pattern, pf))
 			return true;
 	return false;
 }
@@ -43,7 +60,7 @@ static bool is_in_pod(const struct sriov *s, const char *pattern)
 bool ports_include(const struct sriov *s, const struct seen_pf *pf)
 {
 	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
-		if (pattern_matches_link(iface->if_name, pf->name, &pf->altnames, pf->mac))
+		if (names_pf(iface->if_name, pf))
 			return true;
 	return false;
 }
@@ -86,13 +103,12 @@ static void add_named(
 	add_port(s, iface, &link, to, notes);
 }
 
-static bool is_selected(const void *config, const struct link_info *link)
+static bool is_selected(const void *ctx, const struct link_info *link)
 {
-	LIST_FOR_EACH (
-		const struct sriov_iface, iface, &((const struct sriov_config *)config)->ifaces)
-		if (!pattern_is_name(iface->if_name) &&
-			pattern_matches_link(
-				iface->if_name, link->name, &link->altnames, link->mac))
+	const struct sriov *s = ctx;
+
+	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
+		if (!pattern_is_name(iface->if_name) && names_link(s, iface->if_name, link))
 			return true;
 	return false;
 }
@@ -113,9 +129,7 @@ static void add_matching(struct sriov *s, const struct sriov_iface *iface,
 	bool is_found = is_in_pod(s, iface->if_name);
 
 	LIST_FOR_EACH (const struct link_info, link, links) {
-		if (!pattern_matches_link(
-			    iface->if_name, link->name, &link->altnames, link->mac) ||
-			!is_port(s, link))
+		if (!names_link(s, iface->if_name, link) || !is_port(s, link))
 			continue;
 		add_port(s, iface, link, to, notes);
 		is_found = true;
@@ -135,8 +149,7 @@ void ports_open(struct sriov *s, struct ports *ret, struct lacks *notes)
 
 	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
 		has_patterns |= !pattern_is_name(iface->if_name);
-	if (has_patterns &&
-		nl_link_find_all(&s->host.nl, is_selected, &s->config, &links, &err) < 0)
+	if (has_patterns && nl_link_find_all(&s->host.nl, is_selected, s, &links, &err) < 0)
 		(void)lacks_add(notes, "links-unknown", NULL, NULL, "ifaces: %s", err.message);
 	LIST_FOR_EACH (const struct sriov_iface, iface, &s->config.ifaces)
 		if (pattern_is_name(iface->if_name))

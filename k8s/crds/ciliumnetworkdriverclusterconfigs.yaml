@@ -652,8 +652,8 @@ spec:
                               items:
                                 type: string
                             pfNames:
-                              description: Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7`
-                                selects some of the VFs of pf0. The list is ignored for dummy interfaces.
+                              description: Names, alternative names, MAC addresses, PCI addresses or patterns of
+                                PFs. `pf0#0-3,7` selects some of the VFs of pf0. The list is ignored for dummy interfaces.
                               type: array
                               items:
                                 type: string
@@ -833,7 +833,7 @@ spec:
                                   type: boolean
                                 ifName:
                                   description: The name, an alternative name or the MAC address of the PF's interface,
-                                    or a pattern.
+                                    the PF's PCI address, or a pattern.
                                   type: string
                                 vfCount:
                                   description: The number of VFs to create if the PF has none. Existing VFs are
@@ -990,7 +990,7 @@ spec:
                         count:
                           description: The number of devices on a node, by default 64. For `sriov` and `infiniband`
                             it is the number of VFs on each adapter, by default all that the adapter has, or 8.
-                            Not for `nic`.
+                            If `parent` has a range of VFs, it counts all VFs of the adapter. Not for `nic`.
                           type: integer
                           minimum: 1
                           maximum: 4096
@@ -1233,7 +1233,8 @@ spec:
                         parent:
                           description: An interface of the node, given by its name, a pattern or its MAC address.
                             For `macvlan` and `ipvlan` the default is the interface of the default route. The other
-                            types have no default.
+                            types have no default. For `sriov`, `infiniband` and `nic` it can be a PCI address.
+                            For the first two it can end in the numbers of the network's VFs, as in `ens2f0#4-7`.
                           type: string
                         range:
                           description: The addresses for pods, written as `192.168.1.200-192.168.1.239`, as `192.168.1.200-239`,
@@ -1352,6 +1353,12 @@ spec:
                           - sriov
                           - nic
                           - infiniband
+                        vfPool:
+                          description: A name for VFs that several networks or pools share. The node publishes these
+                            VFs once, with this name as their attribute `pool`. A pod gets any free one, with the
+                            settings of the network or pool that its class names in the parameter `pool`. By default
+                            the VFs are not shared.
+                          type: string
                         vlan:
                           description: The VLAN of the network's pods, by default none. Not for `nic`. For `bridge`
                             the bridge must filter VLANs.
@@ -1519,8 +1526,8 @@ spec:
                               items:
                                 type: string
                             pfNames:
-                              description: Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7`
-                                selects some of the VFs of pf0. The list is ignored for dummy interfaces.
+                              description: Names, alternative names, MAC addresses, PCI addresses or patterns of
+                                PFs. `pf0#0-3,7` selects some of the VFs of pf0. The list is ignored for dummy interfaces.
                               type: array
                               items:
                                 type: string
@@ -1678,6 +1685,12 @@ spec:
                             a NetworkAttachmentDefinition names it in its annotation `k8s.v1.cni.cncf.io/resourceName`.'
                           type: string
                           maxLength: 64
+                        vfPool:
+                          description: A name for VFs that several networks or pools share. The node publishes these
+                            VFs once, with this name as their attribute `pool`. A pod gets any free one, with the
+                            settings of the network or pool that its class names in the parameter `pool`. By default
+                            the VFs are not shared.
+                          type: string
                         vfioInterface:
                           description: 'Which VFIO device files containers get: those of the `group`, the default,
                             or with `cdev` those for iommufd.'

@@ -89,6 +89,19 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 {{- end }}
 
+{{- /*
+Prints the selector of a network's DeviceClass, from the root context and the network's name. A network with a vfPool also
+selects its own name, under which a node publishes the VFs until it has applied the vfPool.
+*/}}
+{{- define "netclaim.selector" }}
+{{- $driver := (first .).Values.driverName }}
+{{- $pools := rest . }}
+{{- range (first .).Values.networks }}
+{{- if and (eq (toString .name) (first $pools)) .vfPool }}{{ $pools = append $pools (toString .vfPool) | uniq }}{{ end }}
+{{- end -}}
+device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool {{ if rest $pools }}in {{ toJson $pools }}{{ else }}== "{{ first $pools }}"{{ end }}
+{{- end }}
+
 {{- /* Prints the address of statd's metrics: that of extraArgs, or else the one that monitoring/podmonitor.yaml expects. */}}
 {{- define "netclaim.metricsAddress" }}
 {{- $address := "127.0.0.1:9109" }}

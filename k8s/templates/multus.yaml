@@ -51,7 +51,7 @@ spec:
   extendedResourceName: {{ $driver }}/{{ $name }}.multus
   selectors:
     - cel:
-        expression: device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool == "{{ $name }}"
+        expression: {{ include "netclaim.selector" (list $ (toString $name)) }}
   config:
     - opaque:
         driver: {{ $driver }}

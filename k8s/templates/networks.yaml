@@ -39,6 +39,9 @@
 {{- if and $definition (or .macSpoofCheck .replacesResource (contains "staysDown" (toJson .parameters))) (not (contains "\"macSpoofCheck\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop macSpoofCheck, replacesResource and staysDown: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}
+{{- if and $definition .vfPool (not (contains "\"vfPool\":" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop vfPool: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
 {{- if and .shared (or (has .type (list "sriov" "nic" "infiniband")) (eq (toString .mode) "passthru")) }}
 {{- fail (printf "network %s: shared is not supported with the types sriov, nic and infiniband or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}
@@ -72,7 +75,7 @@ spec:
   extendedResourceName: {{ $driver }}/{{ $name }}
   selectors:
     - cel:
-        expression: device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool == "{{ $name }}"
+        expression: {{ include "netclaim.selector" (list $ (toString $name)) }}
   config:
     - opaque:
         driver: {{ $driver }}

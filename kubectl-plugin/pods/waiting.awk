@@ -2,20 +2,29 @@
 # Explains why a request has no device yet.
 
 # Says which nodes could give a Pending pod an interface of this network. The message of the scheduler names no network.
-function why_waiting(network,    i, n, list) {
+function why_waiting(network,    pools, n_pools, k, published, i, n, list, offering, taint) {
 	if (node != "" || !knows_devices || waits !~ /cannot allocate all claims/)
 		return waits (waits ~ /untolerated taint/ && down_nodes != "" ? " These nodes are not Ready:" down_nodes ". Start them, or let the pod run on another node." : "")
-	if (!(network in n_nodes))
+	n_pools = split(network vf_pools[network], pools, SUBSEP)
+	for (k = 1; k <= n_pools; k++) {
+		if (!((published = pools[k]) in n_nodes))
+			continue
+		offering = published
+		taint = published in tainted ? tainted[published] : taint
+		for (i = 1; i <= n_nodes[published]; i++)
+			if (room[nodes[published, i], published] > 0 && ++n <= 5)
+				list = list (n > 1 ? ", " : "") nodes[published, i] ((nodes[published, i] in is_down) ? " (not Ready: start it)" : "")
+	}
+	if (offering == "")
 		return "not scheduled: no node offers this network: see \"kubectl netclaim networks\", or for a pool of the long form \"kubectl netclaim pools\""
 	if (!knows_taken)
 		return waits
-	for (i = 1; i <= n_nodes[network]; i++)
-		if (room[nodes[network, i], network] > 0 && ++n <= 5)
-			list = list (n > 1 ? ", " : "") nodes[network, i] ((nodes[network, i] in is_down) ? " (not Ready: start it)" : "")
 	if (n > 0)
 		return "not scheduled: only these nodes have a free interface of this network: " list (n > 5 ? " and " n - 5 " more" : "") ". Let the pod run there, or raise the count of the network. The scheduler reports" substr(waits, length("not scheduled:"))
-	if (network in tainted)
-		return "not scheduled: the free devices of this network have a taint; for the cause run \"kubectl netclaim " tainted[network] "\""
+	if (taint != "")
+		return "not scheduled: the free devices of this network have a taint; for the cause run \"kubectl netclaim " taint "\""
+	if (offering != network)
+		return "not scheduled: every VF of the VF pool " offering ", which this network shares with others, is in use: end a pod of one of these networks, or give the ports more VFs"
 	return "not scheduled: every interface of this network is in use: raise its count, which applies to each node, or end another pod"
 }
 # The class of a resource that Kubernetes does not turn into a claim, or "". Without the feature DRAExtendedResource, the API

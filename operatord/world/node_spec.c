@@ -35,6 +35,18 @@ static void add_entry(struct node_spec *s, const json_t *network)
 	str_sanitize(s->invalid);
 }
 
+static void check_vf_pools(struct node_spec *s, const json_t *networks)
+{
+	struct err err;
+	size_t at;
+
+	if (s->invalid || networks_check_vf_pool_nodes(networks, &at, &err) == 0)
+		return;
+	s->invalid =
+		xasprintf("network %s: nodeSelector: %s", s->entries[at].name, err.message);
+	str_sanitize(s->invalid);
+}
+
 static void add_supplies(
 	struct node_spec *s, const json_t *pool, const struct network_entry *entry)
 {
@@ -85,6 +97,7 @@ void node_spec_init(struct node_spec *s, const json_t *spec)
 		add_entry(s, network);
 		(void)json_array_append_new(pools, pool ? pool : json_null());
 	}
+	check_vf_pools(s, networks);
 	s->reserved = address_ranges_reserved(with_all_pools);
 	JSON_FOR_EACH_AT (i, pool, pools)
 		add_supplies(s, pool, i < n_given ? NULL : &s->entries[i - n_given]);

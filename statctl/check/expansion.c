@@ -10,16 +10,33 @@
 #define MANY_NETWORKS 4
 #define MANY_DEVICES  16
 
+/* As netclaim.selector of the chart. The caller frees the result. */
+static char *pool_condition(const json_t *networks, const char *name)
+{
+	cleanup_strlist struct strlist pools = {0};
+	cleanup_free char *listed = NULL;
+
+	strlist_add(&pools, name);
+	JSON_FOR_EACH (entry, networks)
+		if (str_equal(text_at(entry, "name"), name) && *text_at(entry, "vfPool"))
+			strlist_add_once(&pools, text_at(entry, "vfPool"));
+	listed = strlist_join(&pools, "\",\"");
+	return pools.n > 1 ? xasprintf("in [\"%s\"]", listed) : xasprintf("== \"%s\"", name);
+}
+
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver)
 {
-	JSON_FOR_EACH (
-		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
+	const json_t *networks =
+		json_object_get(json_object_get(node_config, "spec"), "networks");
+
+	JSON_FOR_EACH (network, networks) {
 		const char *pool = text_at(network, "name");
+		cleanup_free char *condition = pool_condition(networks, pool);
 		cleanup_free char *name = xasprintf("%s.%s", pool, driver);
 		json_t *selector = json_pack("{s{so}}", "cel", "expression",
 			json_sprintf(
-				"device.driver == \"%s\" && device.attributes[\"%s\"].pool == \"%s\"",
-				driver, driver, pool));
+				"device.driver == \"%s\" && device.attributes[\"%s\"].pool %s",
+				driver, driver, condition));
 		json_t *config = json_pack("{s{ss s{ss}}}", "opaque", "driver", driver,
 			"parameters", "pool", pool);
 		json_t *spec = json_pack("{so s[o] s[o]}", "extendedResourceName",

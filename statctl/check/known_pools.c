@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * CEL is not evaluated. A class is of a pool if one of its selectors requires `pool == "NAME"` and has
- * no operator that could undo that. Otherwise its name decides, as for netclaim-run.
+ * no operator that could undo that. Otherwise its name decides, as for netclaim-run. For the pools of a vfPool,
+ * the class's parameter decides.
  */
 #include "statctl/check/known_pools.h"
 
@@ -190,6 +191,23 @@ static char *pool_of_class(const json_t *class, const char *driver, bool *ret_is
 	return pool;
 }
 
+/* The pool with a vfPool that the class names in its parameter pool, or NULL. A selector cannot tell such pools apart. */
+static const char *pool_in_vf_pool(
+	const struct known_pools *all, const json_t *class, const char *driver)
+{
+	JSON_FOR_EACH (config, json_at(class, "spec", "config")) {
+		const json_t *opaque = json_object_get(config, "opaque");
+
+		for (size_t i = 0; i < all->n && str_equal(text_at(opaque, "driver"), driver);
+			i++)
+			if (all->v[i].pool.vf_pool &&
+				str_equal(all->v[i].pool.name,
+					text_at(json_object_get(opaque, "parameters"), "pool")))
+				return all->v[i].pool.name;
+	}
+	return NULL;
+}
+
 /* Appends to the list that has this name in the object. */
 static void append(json_t *lists, const char *name, json_t *element)
 {
@@ -213,7 +231,9 @@ void known_pools_find_classes(
 
 	JSON_FOR_EACH_MEMBER (name, class, classes) {
 		bool is_ours;
-		cleanup_free char *pool = pool_of_class(class, driver, &is_ours);
+		cleanup_free char *by_selector = pool_of_class(class, driver, &is_ours);
+		const char *named = pool_in_vf_pool(all, class, driver),
+			   *pool = named ? named : by_selector;
 
 		if (pool) {
 			(void)json_object_set_new(selected, name, json_string(pool));

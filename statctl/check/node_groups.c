@@ -33,6 +33,14 @@ bool config_has_selectors(const json_t *config)
 void config_check_selectors(
 	const struct doc *doc, const json_t *config, struct strlist *warnings)
 {
+	struct err why;
+	size_t at;
+
+	if (networks_check_vf_pool_nodes(networks_of(config), &at, &why) < 0)
+		strlist_printf(doc_source(doc)->mistakes,
+			"%s:%u: " ENTRY_PATH "%zu].nodeSelector: %s", doc_name(doc),
+			doc_line(doc, json_array_get(networks_of(config), at)), at,
+			why.message);
 	JSON_FOR_EACH_AT (i, network, networks_of(config)) {
 		const json_t *first =
 			json_find_by(networks_of(config), "name", text_at(network, "name"));

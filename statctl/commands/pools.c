@@ -64,10 +64,12 @@ static void cell_filter(const void *row, struct buf *out)
 	const struct pool_status *p = row;
 	json_auto_t *filter = packed_open(p->filter);
 
+	if (p->vf_pool)
+		buf_printf(out, "vfPool=%s", p->vf_pool);
 	if (!filter)
 		buf_puts(out, "none: matches no device");
 	else if (json_object_size(filter) == 0)
-		buf_puts(out, "empty: matches every device");
+		buf_puts(out, out->len ? "" : "empty: matches every device");
 	JSON_FOR_EACH_MEMBER (field, values, filter) {
 		buf_printf(out, "%s%s=", out->len ? " " : "", field);
 		JSON_FOR_EACH_AT (i, value, values)

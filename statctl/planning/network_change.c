@@ -12,7 +12,7 @@ static const char *const live_fields[] = {"routes", "gateway", "discovery", "mtu
 	"advertisedRoutes", "addressSpace"};
 static const char *const fields_without_effect[] = {"count", "shared", "definitions", "limits",
 	"attributes", "conflictDetection", "addressesPerNode", "nodeLocal", "range", "exclude",
-	"replacesResource", "reconcilerDisabled"};
+	"replacesResource", "reconcilerDisabled", "vfPool"};
 
 static void add_field(struct network_change *to, const char *field, struct strlist *effect)
 {

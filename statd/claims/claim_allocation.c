@@ -314,6 +314,20 @@ static int merge_source(const struct own_configs *configs, bool of_class, const 
 	return r;
 }
 
+const char *own_configs_pool(const struct own_configs *configs, const char *request)
+{
+	const char *of_claim = NULL;
+
+	ARRAY_FOR_EACH (const struct own_config, own, configs->v, configs->n) {
+		if (!own->parameters.pool || !config_applies(&own->config, request))
+			continue;
+		if (is_of_class(own))
+			return own->parameters.pool;
+		of_claim = own->parameters.pool;
+	}
+	return of_claim;
+}
+
 /* Fields of different configurations may exclude each other, or be too many. */
 static int check_merged(const struct device_config *config, struct err *err)
 {

@@ -416,9 +416,10 @@ static int check_pool_overlaps(
 	cleanup_mentions struct mentions if_names = {0}, pci_addrs = {0};
 
 	for (size_t i = 0; i < pools->pools.n; i++) {
-		const struct pool_filter *filter = pools->pools.v[i].filter;
+		const struct pool *pool = &pools->pools.v[i];
+		const struct pool_filter *filter = pool->filter;
 
-		if (!filter)
+		if (!filter || (pool->vf_pool && pool_find_published(pools, pool->vf_pool) != pool))
 			continue;
 		mention_texts(&if_names, &filter->if_names, i, "ifNames");
 		mention_texts(&pci_addrs, &filter->pci_addrs, i, "pciAddrs");
@@ -426,6 +427,17 @@ static int check_pool_overlaps(
 	if (refuse_repeated(src, &if_names, "ifname contained in multiple pools", pools, err) < 0)
 		return -1;
 	return refuse_repeated(src, &pci_addrs, "pci addr contained in multiple pools", pools, err);
+}
+
+static int check_vf_pool(const struct source *src, const struct pool_list *pools, size_t at, struct err *err)
+{
+	cleanup_free char *path = NULL;
+	struct err why;
+
+	if (pool_check_vf_pool(pools, at, &why) == 0)
+		return 0;
+	path = xasprintf("spec.pools[%zu].vfPool", at);
+	return refuse(src, path, err, "%s", why.message);
 }
 
 static int check_limit_pools(const struct source *src, const struct node_config_spec *spec, size_t at, struct err *err)
@@ -636,7 +648,7 @@ static int check_relations(const struct source *src, const char *node_name,
 	if (r == 0 || collects(src))
 		r |= check_spaces(src, &ret->spec, err);
 	for (size_t i = 0; i < ret->spec.pools.pools.n && (r == 0 || collects(src)); i++)
-		r |= check_limit_pools(src, &ret->spec, i, err);
+		r |= check_vf_pool(src, &ret->spec.pools, i, err) < 0 ? -1 : check_limit_pools(src, &ret->spec, i, err);
 	doubt_sections(src, &ret->doubts);
 	doubt_pools(src, &ret->spec.pools, &ret->doubts);
 	return r;

@@ -8,6 +8,7 @@
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/check.h"
 #include "statd/config/networks.h"
+#include "statd/config/vf_division.h"
 
 #define MAX_NAME                                                                               \
 	40 /* with a number it is the name of a device, and with the driver's of a class */
@@ -125,6 +126,27 @@ bool network_can_be_shared(const struct network *n)
 	return n->type.v < NETWORK_SRIOV && !str_equal(n->mode, "passthru");
 }
 
+static int check_functions(const struct network *n, struct err *err)
+{
+	const char *type = network_type_names[n->type.v];
+	struct vf_range range;
+
+	if (n->pool.vf_pool && n->type.v != NETWORK_SRIOV)
+		return err_set(err, ERR_INVALID,
+			"vfPool: is for the type sriov, and the type is %s", type);
+	if (!n->parent || vf_range_parse(n->parent, &range) <= 0)
+		return 0;
+	if (!network_has_functions(n))
+		return err_set(err, ERR_INVALID,
+			"parent: has a range of VFs, and the type is %s: set the type sriov, or remove the range",
+			type);
+	if (n->count.set && n->count.v <= range.last)
+		return err_set(err, ERR_INVALID,
+			"count: is the number of all VFs of the port if parent has a range, so it must be at least %" PRId64,
+			range.last + 1);
+	return 0;
+}
+
 static int check_network(const void *rec, struct err *err)
 {
 	const struct network *n = rec;
@@ -158,15 +180,23 @@ static int check_network(const void *rec, struct err *err)
 			n->vlan.set ? "vlan"
 			: n->dhcp.v ? "dhcp"
 				    : "antiSpoofing");
-	return check_addresses(n, err) < 0 ? -1 : check_parameters(n, err);
+	if (check_functions(n, err) < 0 || check_addresses(n, err) < 0)
+		return -1;
+	return check_parameters(n, err);
 }
 
 static int check_parent(const char *text, struct err *err)
 {
-	if (*text && *text != '@' && !strpbrk(text, " \t\n/#"))
-		return 0;
-	return err_set(
-		err, ERR_INVALID, "must be one name, a pattern like ens2f*, or a MAC address");
+	struct vf_range range;
+
+	if (!*text || strchr("@#", *text) || strpbrk(text, " \t\n/"))
+		return err_set(err, ERR_INVALID,
+			"must be one name, a pattern like ens2f*, or a MAC address");
+	if (vf_range_parse(text, &range) < 0)
+		return err_set(err, ERR_INVALID,
+			"must end in one VF or one range of VFs up to %d after the #, like ens2f0#0-3",
+			MAX_VF_NUMBER);
+	return 0;
 }
 
 RECORD(rec_network, struct network, "a network", check_network,
@@ -193,7 +223,9 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"device."),
 	REC_STR(struct network, parent, "parent", REC_ADDRESSES, MAX_PARENT, check_parent,
 		"An interface of the node, given by its name, a pattern or its MAC address. For `macvlan` and "
-		"`ipvlan` the default is the interface of the default route. The other types have no default."),
+		"`ipvlan` the default is the interface of the default route. The other types have no default. "
+		"For `sriov`, `infiniband` and `nic` it can be a PCI address. For the first two it can end in "
+		"the numbers of the network's VFs, as in `ens2f0#4-7`."),
 	REC_INT(struct network, vlan, "vlan", REC_OPTIONAL, 1, 4094,
 		"The VLAN of the network's pods, by default none. Not for `nic`. For `bridge` the bridge must "
 		"filter VLANs."),
@@ -202,7 +234,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"none."),
 	REC_INT(struct network, count, "count", REC_OPTIONAL, 1, MAX_COUNT,
 		"The number of devices on a node, by default 64. For `sriov` and `infiniband` it is the "
-		"number of VFs on each adapter, by default all that the adapter has, or 8. Not for `nic`."),
+		"number of VFs on each adapter, by default all that the adapter has, or 8. If `parent` has a range of VFs, it counts "
+		"all VFs of the adapter. Not for `nic`."),
 	REC_BOOL(struct network, shared, "shared", REC_OPTIONAL,
 		"With `true`, a node publishes one device in place of one for each pod, which costs the "
 		"control plane far less. It needs Kubernetes 1.36. Not for `sriov`, `nic` and the mode "

@@ -14,10 +14,10 @@
 #include "common/record/json_member.h"
 #include "common/record/pattern.h"
 #include "statd/config/pool_attributes.h"
+#include "statd/config/vf_division.h"
 
 #define DEFAULT_CHILDREN 64
 #define NODE_CHILDREN    4096 /* the most that a node offers */
-#define DEFAULT_VFS      8
 #define DEFAULT_ROUTE    "@default"
 #define NUMBERED         "net%d"
 
@@ -26,9 +26,8 @@ struct expansion {
 	const struct rec_source *of_file;
 	json_t *spec;
 	json_t *pools, *address_pools; /* name -> the path of what has it */
-	json_t *parents;   /* a parent -> the entry or name of the network that has it first */
-	json_t *n_sharing; /* the same -> the number of networks of VFs */
-	json_t *n_taken;   /* the same -> the VFs of earlier networks */
+	json_t *parents; /* a parent -> the name of the network that has it first; true for a port */
+	const struct network_list *networks;
 	int64_t default_children;
 	const struct ip_set *fixed; /* the fixed addresses of all networks */
 	/* the network that is being expanded */
@@ -98,7 +97,7 @@ const char *network_manager(const struct network *n)
 	return n->type.v >= NETWORK_SRIOV ? "sr-iov" : "macvlan";
 }
 
-static bool has_functions(const struct network *n)
+bool network_has_functions(const struct network *n)
 {
 	return n->type.v == NETWORK_SRIOV || n->type.v == NETWORK_INFINIBAND;
 }
@@ -106,9 +105,17 @@ static bool has_functions(const struct network *n)
 /* An entry of the long form may name an adapter that the network's pattern matches. */
 bool network_has_entry(const struct network *n, const char *entry)
 {
+	cleanup_free char *port = NULL;
+
 	if (!entry || n->type.v < NETWORK_SRIOV)
 		return str_equal(entry, n->name);
-	return str_equal(entry, n->parent) || pattern_matches(n->parent, entry);
+	port = vf_port_of(n->parent);
+	return str_equal(entry, port) || pattern_matches(port, entry);
+}
+
+const char *network_published_name(const struct network *n)
+{
+	return n->pool.vf_pool ? n->pool.vf_pool : n->name;
 }
 
 char *networks_describe_lack(const struct network_list *networks, const struct lack *lack)
@@ -176,43 +183,29 @@ static int add_children(const struct expansion *x, json_t *section,
 	return add_part(x, section, "ifaces", table, iface);
 }
 
-/* Several networks on one adapter get its VFs one after the other. An entry of the long form for the
- * same adapter decides how many there are. */
+/* An entry of the long form for the same adapter decides how many VFs there are. */
 static int add_functions(const struct expansion *x, json_t *section,
 	const struct rec_desc *table, json_t *filter)
 {
-	const struct network *n = x->network;
-	const json_int_t first = json_integer_value(json_object_get(x->n_taken, n->parent));
-	const json_int_t end = first + (n->count.set ? n->count.v : DEFAULT_VFS);
-	const bool takes_all = !n->count.set && json_integer_value(json_object_get(
-							x->n_sharing, n->parent)) == 1;
-	json_t *iface = json_object_get(x->parents, n->parent);
+	cleanup_free char *port = NULL;
+	struct vf_share share;
+	const char *field;
+	struct err why;
 
-	(void)json_object_set_new(x->n_taken, n->parent, json_integer(end));
-	if (!takes_all)
-		(void)json_object_set_new(filter, "pfNames",
-			json_pack("[o]", json_sprintf("%s#%" JSON_INTEGER_FORMAT
-						      "-%" JSON_INTEGER_FORMAT,
-						 n->parent, first, end - 1)));
-	else
-		(void)json_object_set_new(filter, "pfNames", json_pack("[s]", n->parent));
-	if (iface) {
-		(void)json_object_set_new(iface, "vfCount", json_integer(end));
+	if (vf_division_find(x->networks, x->network, &share, &field, &why) < 0)
+		return refuse(x, field, "%s", why.message);
+	port = share.port;
+	(void)json_object_set_new(filter, "pfNames",
+		json_pack("[o]", share.has_all ? json_string(port)
+					       : json_sprintf("%s#%" PRId64 "-%" PRId64, port,
+							 share.range.first, share.range.last)));
+	if (json_object_get(x->parents, port))
 		return 0;
-	}
-	iface = json_pack("{ss sI sb so*}", "ifName", n->parent, "vfCount", end, "bringUp",
-		true, "anyCount", takes_all ? json_true() : NULL);
-	(void)json_object_set(x->parents, n->parent, iface);
-	return add_part(x, section, "ifaces", table, iface);
-}
-
-/* Whether the pattern is one of PCI addresses. A name has no colon. A MAC address has no dot, and only two digits
- * before its first colon. */
-static bool is_pci(const char *pattern)
-{
-	return strchr(pattern, ':') &&
-	       (strchr(pattern, '.') || strcspn(pattern, ":") == strlen("0000") ||
-		       strspn(pattern, "0123456789abcdefABCDEF") > 2);
+	(void)json_object_set_new(x->parents, port, json_true());
+	return add_part(x, section, "ifaces", table,
+		json_pack("{ss sI sb so*}", "ifName", port, "vfCount",
+			(json_int_t)share.port_count, "bringUp", true, "anyCount",
+			share.any_count ? json_true() : NULL));
 }
 
 static int add_adapters(const struct expansion *x, json_t *section, json_t *filter)
@@ -226,8 +219,8 @@ static int add_adapters(const struct expansion *x, json_t *section, json_t *filt
 	(void)json_object_set_new(x->parents, key, json_string(x->network->name));
 	(void)json_array_append_new(
 		own_member(section, "nics", json_array()), json_string(parent));
-	(void)json_object_set_new(
-		filter, is_pci(parent) ? "pciAddrs" : "ifNames", json_pack("[s]", parent));
+	(void)json_object_set_new(filter, pattern_is_pci(parent) ? "pciAddrs" : "ifNames",
+		json_pack("[s]", parent));
 	return 0;
 }
 
@@ -246,7 +239,7 @@ static int add_devices(const struct expansion *x, json_t *filter)
 		return add_adapters(x, section, filter);
 	if (x->network->type.v <= NETWORK_IPVLAN && check_siblings(x) < 0)
 		return -1;
-	return (has_functions(x->network) ? add_functions : add_children)(
+	return (network_has_functions(x->network) ? add_functions : add_children)(
 		x, section, iface_table(manager), filter);
 }
 
@@ -300,16 +293,24 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 	return json_incref(parameters);
 }
 
+static bool has_definitions(const struct expansion *x)
+{
+	LIST_FOR_EACH (const struct network, n, x->networks)
+		if (n->definitions.n > 0 && str_equal(network_published_name(n),
+						    network_published_name(x->network)))
+			return true;
+	return false;
+}
+
 /* The resource of the network's DeviceClass, if Multus is to find it in the slices; else NULL. A
  * network with definitions comes from a cluster with Multus. */
 static json_t *resource_for_multus(const struct expansion *x)
 {
 	const json_t *is_wanted = json_object_get(x->spec, "multusAttributes");
 	const char *driver = text_at(x->spec, "driverName");
-	cleanup_free char *resource =
-		xasprintf("%s/%s", *driver ? driver : CONFIG_DEFAULT_DRIVER, x->network->name);
-	const bool by_default =
-		x->network->definitions.n > 0 && strlen(resource) <= ATTRIBUTE_MAX_BYTES;
+	cleanup_free char *resource = xasprintf("%s/%s",
+		*driver ? driver : CONFIG_DEFAULT_DRIVER, network_published_name(x->network));
+	const bool by_default = has_definitions(x) && strlen(resource) <= ATTRIBUTE_MAX_BYTES;
 
 	return (json_is_boolean(is_wanted) ? json_is_true(is_wanted) : by_default)
 		       ? json_string(resource)
@@ -403,7 +404,7 @@ static void prepare(struct expansion *x, const struct network_list *networks)
 	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "macvlan"), "ifaces"))
 		left -= json_integer_value(json_object_get(iface, "count"));
 	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "sriov"), "ifaces"))
-		(void)json_object_set_new(x->parents, text_at(iface, "ifName"), json_object());
+		(void)json_object_set_new(x->parents, text_at(iface, "ifName"), json_true());
 	LIST_FOR_EACH (const struct network, n, networks) {
 		const char *section = manager_type_parse(network_manager(n))->section;
 
@@ -412,11 +413,6 @@ static void prepare(struct expansion *x, const struct network_list *networks)
 				own_member(own_member(sections, section,
 						   json_pack("{sb}", "enabled", true)),
 					"ifaces", json_array()));
-		if (has_functions(n))
-			(void)json_object_set_new(x->n_sharing, n->parent,
-				json_integer(json_integer_value(
-						     json_object_get(x->n_sharing, n->parent)) +
-					     1));
 		if (n->type.v < NETWORK_SRIOV) {
 			left -= n->count.v;
 			n_default += !n->count.set;
@@ -445,8 +441,7 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 	json_auto_t *result = json_copy((json_t *)(uintptr_t)spec);
 	json_auto_t *pools = names_in(result, "pools"),
 		    *address_pools = names_in(result, "addressPools");
-	json_auto_t *parents = json_object(), *n_sharing = json_object(),
-		    *n_taken = json_object();
+	json_auto_t *parents = json_object();
 	cleanup_ip_set struct ip_set fixed = {0};
 	struct expansion x = {.of_file = source,
 		.fixed = &fixed,
@@ -454,8 +449,7 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 		.pools = pools,
 		.address_pools = address_pools,
 		.parents = parents,
-		.n_sharing = n_sharing,
-		.n_taken = n_taken,
+		.networks = networks,
 		.err = err};
 
 	if (source)

@@ -34,7 +34,7 @@ static int check_pf_pattern(const char *text, struct err *err)
 {
 	cleanup_free char *port = xmemdup0(text, strchr(text, ':') ? strcspn(text, "#") : strlen(text));
 
-	return check_link_pattern(port, err);
+	return check_adapter_pattern(port, err);
 }
 
 #define FILTER_FIELD(member_, name_, flags_, check_, doc_)                                     \
@@ -50,7 +50,7 @@ static const struct rec_field pool_filter_fields[FILTER_MAX] = {
 		"whole NICs by their MAC addresses."),
 	[FILTER_PF_NAMES] = FILTER_FIELD(
 		pf_names, "pfNames", 0, check_pf_pattern,
-		"Names, alternative names, MAC addresses or patterns of PFs. `pf0#0-3,7` selects some of the "
+		"Names, alternative names, MAC addresses, PCI addresses or patterns of PFs. `pf0#0-3,7` selects some of the "
 		"VFs of pf0. The list is ignored for dummy interfaces."),
 	[FILTER_PARENT_IF_NAMES] = FILTER_FIELD(parent_if_names, "parentIfNames", 0,
 		check_kernel_if_name,
@@ -239,6 +239,8 @@ static int check_pool(const void *rec, struct err *err)
 		return -1;
 	if (pool->attach.v == POOL_ATTACH_MULTUS && !pool->resource_name)
 		return err_set(err, ERR_INVALID, "resourceName: is missing; Multus finds devices by it");
+	if (pool->attach.v == POOL_ATTACH_MULTUS && pool->vf_pool)
+		return err_set(err, ERR_INVALID, "vfPool: not supported with \"attach: multus\", where each definition sets its own VLAN: use one pool");
 	if (pool->attach.v != POOL_ATTACH_MULTUS && pool->multus_contract.set)
 		return err_set(err, ERR_INVALID, "multusContract: has no effect without \"attach: multus\"");
 	if (pool->attach.v == POOL_ATTACH_MULTUS && pool->extended_resource)
@@ -514,7 +516,8 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 	const struct pool *first = NULL;
 
 	LIST_FOR_EACH (const struct pool, pool, &pools->pools) {
-		if ((first && first->is_preferred.v > pool->is_preferred.v) || !pool_match(pool, manager, device))
+		if ((first && first->is_preferred.v > pool->is_preferred.v) || pools_have_same_devices(first, pool) ||
+			!pool_match(pool, manager, device))
 			continue;
 		if (first && first->is_preferred.v < pool->is_preferred.v) {
 			first = NULL;
@@ -536,6 +539,49 @@ const struct pool *pool_find(const struct pool_list *pools, const char *name)
 	return LIST_FIND(&pools->pools, name, name);
 }
 
+const char *pool_published_name(const struct pool *pool)
+{
+	return pool->vf_pool ? pool->vf_pool : pool->name;
+}
+
+bool pools_have_same_devices(const struct pool *a, const struct pool *b)
+{
+	return a && b && (a == b || (a->vf_pool && str_equal(a->vf_pool, b->vf_pool)));
+}
+
+const struct pool *pool_find_published(const struct pool_list *pools, const char *name)
+{
+	LIST_FOR_EACH (const struct pool, pool, &pools->pools)
+		if (str_equal(pool_published_name(pool), name))
+			return pool;
+	return NULL;
+}
+
+int pool_check_vf_pool(const struct pool_list *pools, size_t at, struct err *err)
+{
+	static const char *const of_devices[] = {"filter", "offer", "preferred", "attributes", "extendedResourceName"};
+	const struct pool *pool = &pools->pools.v[at];
+	json_auto_t *own = NULL, *of_first = NULL;
+	const struct pool *other;
+
+	if (!pool->vf_pool)
+		return 0;
+	other = pool_find(pools, pool->vf_pool);
+	if (other)
+		return err_set(err, ERR_INVALID, "is also the name of %s: choose another name", pool_title(other).s);
+	other = pool_find_published(pools, pool->vf_pool);
+	own = rec_encode(&rec_pool, pool);
+	of_first = rec_encode(&rec_pool, other);
+	for (size_t i = 0; i < ARRAY_SIZE(of_devices); i++) {
+		const json_t *a = json_object_get(own, of_devices[i]), *b = json_object_get(of_first, of_devices[i]);
+
+		if (a != b && !json_equal(a, b))
+			return err_set(err, ERR_INVALID, "%s has this vfPool too, so both need the same value of %s",
+				pool_title(other).s, of_devices[i]);
+	}
+	return 0;
+}
+
 struct title pool_title(const struct pool *pool)
 {
 	return title_of_pool(pool->name, pool->is_network);
@@ -550,6 +596,8 @@ struct title pool_title_by_name(const struct pool_list *pools, const char *name)
 		return pool_title(found);
 	if (!pools)
 		return title_of_pool(name, false);
+	if (pool_find_published(pools, name))
+		return title_of_vf_pool(name);
 	LIST_FOR_EACH (const struct pool, pool, &pools->pools)
 		are_networks &= pool->is_network;
 	return title_of_pool(name, are_networks);
@@ -558,7 +606,7 @@ struct title pool_title_by_name(const struct pool_list *pools, const char *name)
 struct packed *pool_attributes(const struct pool_list *pools, const char *pool_name, const struct manager_type *manager,
 	const struct device *device)
 {
-	const struct pool *pool = pool_find(pools, pool_name);
+	const struct pool *pool = pool_find_published(pools, pool_name);
 	json_auto_t *all = NULL;
 
 	if (!pool || (!pool->attributes && !pool->extended_resource && pools->attributes.n == 0))

@@ -43,6 +43,7 @@ struct pool {
 	struct rec_bool allow_no_iommu;
 	struct rec_bool add_vhost_mount, rdma; /* for claims that do not set them */
 	char *memlock_limit;
+	char *vf_pool;
 	struct limits limits;      /* empty: any claim may do anything */
 	struct packed *attributes; /* pool_attributes.h */
 	struct rec_bool is_preferred;
@@ -52,6 +53,7 @@ struct pool {
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
 	bool is_network;      /* no field: it stands for an entry of spec.networks */
 };
+#define MAX_VF_POOL_NAME 40
 #define POOL_VIRTUAL  "virtualFunctions"
 #define POOL_PHYSICAL "physicalFunctions"
 #define POOL_INFINIBAND "infiniBandFunctions"
@@ -60,6 +62,10 @@ extern const struct rec_desc rec_pool;
 
 /* The fields that a network has too, and passes on. Its struct begins with a pool. */
 #define POOL_SHARED_FIELDS \
+	REC_STR(struct pool, vf_pool, "vfPool", REC_OPTIONAL, MAX_VF_POOL_NAME, check_dns_label, \
+		"A name for VFs that several networks or pools share. The node publishes these VFs once, with " \
+		"this name as their attribute `pool`. A pod gets any free one, with the settings of the network " \
+		"or pool that its class names in the parameter `pool`. By default the VFs are not shared."), \
 	REC_STR(struct pool, resource_name, "resourceName", REC_OPTIONAL, 0, check_resource_name, \
 		"A resource name, like `intel.com/sriov`, after which the PCIDEVICE variables of containers " \
 		"are named. There is no default. It is required with `attach: multus`: a " \
@@ -102,7 +108,7 @@ struct pool_list {
 	struct REC_LIST(struct device_attributes) attributes;
 };
 
-/* What the configuration gives a device of this pool, as in a ResourceSlice. The caller's; NULL: nothing. A later
+/* What the configuration gives a device that is published in this pool, as in a ResourceSlice. The caller's; NULL: nothing. A later
  * entry of deviceAttributes replaces the value of an earlier one, and of the pool. */
 struct packed *pool_attributes(const struct pool_list *pools, const char *pool_name, const struct manager_type *manager,
 	const struct device *device);
@@ -115,7 +121,7 @@ bool pool_match(const struct pool *pool, const struct manager_type *manager,
 bool pool_match_example(const struct pool *pool, const struct manager_type *manager, const struct device *example);
 
 /* The pool that takes the device: the first by byte order of the names, of the preferred ones if there are any.
- * NULL if none does. Borrowed from pools. If ret_matches is not NULL, the names of all these are added to it,
+ * One pool stands for all of its vfPool. NULL if none does. Borrowed from pools. If ret_matches is not NULL, the names of all these are added to it,
  * sorted. */
 const struct pool *pool_resolve(const struct pool_list *pools,
 	const struct manager_type *manager, const struct device *device,
@@ -144,6 +150,15 @@ bool pools_restrict_claims(const struct pool_list *pools);
 bool pool_allows_driver(const struct pool *pool, const char *driver);
 /* memlock_limit in bytes, which must be set. */
 int64_t pool_memlock(const struct pool *pool);
+
+/* The attribute "pool" of the pool's devices, as in struct device_row: its vfPool, or else its name. */
+const char *pool_published_name(const struct pool *pool);
+/* Whether they are one pool, or have one vfPool. NULL is no pool. */
+bool pools_have_same_devices(const struct pool *a, const struct pool *b);
+/* The first pool whose devices are published under this name, or NULL. */
+const struct pool *pool_find_published(const struct pool_list *pools, const char *name);
+/* Refuses the pool at this index if its vfPool is the name of a pool, or if an earlier pool of that vfPool has other devices. */
+int pool_check_vf_pool(const struct pool_list *pools, size_t at, struct err *err);
 
 /* The pool of this name, or NULL. */
 const struct pool *pool_find(const struct pool_list *pools, const char *name);

@@ -16,6 +16,11 @@ struct title title_of_pool(const char *name, bool is_network)
 	return title_make(is_network ? "network" : "pool", name);
 }
 
+struct title title_of_vf_pool(const char *name)
+{
+	return title_make("VF pool", name);
+}
+
 struct title title_of_address_pool(const char *name, bool is_network)
 {
 	return title_make(is_network ? "network" : "address pool", name);

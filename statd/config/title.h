@@ -15,4 +15,5 @@ struct title {
 };
 
 struct title title_of_pool(const char *name, bool is_network);
+struct title title_of_vf_pool(const char *name);
 struct title title_of_address_pool(const char *name, bool is_network);

@@ -42,7 +42,7 @@ static const struct device_row *find_device(
 	TABLE_FOR_EACH (at, node->tables->devices) {
 		const struct device_row *row = device_row_of(at);
 
-		if (!str_equal(row->pool, network->name))
+		if (!str_equal(row->pool, network_published_name(network)))
 			continue;
 		if (!prefers_free || !table_index_first(node->tables->allocations,
 					     ALLOC_BY_DEVICE, row->name))
@@ -89,7 +89,7 @@ const char *example_pod_fault(const struct example_node *node, const struct netw
 		const struct device_row *row = device_row_of(at);
 		const char *fault = NULL;
 
-		if (!str_equal(row->pool, network->name))
+		if (!str_equal(row->pool, network_published_name(network)))
 			continue;
 		LIST_FOR_EACH (const struct device_fault, each, &row->faults)
 			fault = !fault && each->effect.v != TAINT_NONE ? each->message : fault;

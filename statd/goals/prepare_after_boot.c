@@ -31,7 +31,7 @@ static bool stays_in_pool(const struct statd *s, const struct plan_item *item)
 		device_row_get(&s->tables, row->device_name)->device, NULL);
 
 	return !row->logical_pool || !*row->logical_pool ||
-	       (pool && str_equal(pool->name, row->logical_pool));
+	       pools_have_same_devices(pool, pool_of_row(&s->config.spec, row));
 }
 
 static char *why_address_is_lost(const struct statd *s, const struct alloc_row *row)

@@ -199,6 +199,14 @@ static char *pool_of_class(const char *class, const char *driver_name)
 	return xstrdup(class);
 }
 
+/* The pool of this name if it has a vfPool; else NULL. */
+static const struct pool *find_in_vf_pool(const struct allocate_rules *rules, const char *name)
+{
+	const struct pool *pool = rules->pools ? pool_find(rules->pools, name) : NULL;
+
+	return pool && pool->vf_pool ? pool : NULL;
+}
+
 /* Whether the list has the device, a part of it, or what it is a part of. */
 static bool has_any_of(
 	const struct allocate_rules *rules, const struct strlist *names, const struct device *device)
@@ -267,6 +275,8 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 {
 	const size_t n = r->exactly->count.set ? (size_t)r->exactly->count.v : 1;
 	cleanup_free char *pool = pool_of_class(r->exactly->class, c->rules->driver_name);
+	const struct pool *sharing = find_in_vf_pool(c->rules, pool);
+	const char *published = sharing ? sharing->vf_pool : pool;
 	const struct table_row *at = table_first(c->rules->tables->devices);
 	const struct device_row *faulty = NULL;
 	const char *noun;
@@ -274,9 +284,9 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 
 	for (; at && found < n; at = table_next(at)) {
 		const struct device_row *row = device_row_of(at);
-		json_t *result = str_equal(row->pool, pool) ? take(c, r, row->device) : NULL;
+		json_t *result = str_equal(row->pool, published) ? take(c, r, row->device) : NULL;
 
-		in_pool += str_equal(row->pool, pool);
+		in_pool += str_equal(row->pool, published);
 		if (result && has_taint(row)) {
 			faulty = row;
 			json_decref(result);
@@ -308,11 +318,16 @@ static int choose_all(struct choice *c, const struct devices *wanted, struct err
 	return 0;
 }
 
-static json_t *config_of(const struct devices *wanted, const json_t *classes)
+static json_t *config_of(const struct allocate_rules *rules, const struct devices *wanted, const json_t *classes)
 {
 	json_t *list = json_array();
 
 	LIST_FOR_EACH (const struct request, r, &wanted->requests) {
+		cleanup_free char *pool = pool_of_class(r->exactly->class, rules->driver_name);
+
+		if (find_in_vf_pool(rules, pool)) /* as the chart's DeviceClass does */
+			(void)json_array_append_new(list, json_pack("{ss s[s] s{ss s{ss}}}", "source", "FromClass", "requests", r->name,
+								  "opaque", "driver", rules->driver_name, "parameters", "pool", pool));
 		JSON_FOR_EACH (entry, json_object_get(classes, r->exactly->class))
 			(void)json_array_append_new(list, json_pack("{ss s[s] sO}", "source", "FromClass", "requests",
 								  r->name, "opaque", json_object_get(entry, "opaque")));
@@ -367,7 +382,7 @@ int claim_allocate(const struct allocate_rules *rules, const struct allocate_own
 			owner->namespace, "name", owner->claim_name, "uid", owner->claim_name,
 			"annotations", CLAIM_POD_CLAIM_NAME, name,
 			"spec", "devices", wanted.tree, "status", "allocation", "devices", "results", choice.results, "config",
-			config_of(&wanted.devices, wanted.classes), "reservedFor", "resource", "pods", "name",
+			config_of(rules, &wanted.devices, wanted.classes), "reservedFor", "resource", "pods", "name",
 			owner->pod_name, "uid", owner->pod_uid);
 		strlist_add_all(chosen, &choice.devices);
 	}

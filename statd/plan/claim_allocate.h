@@ -16,7 +16,7 @@
 struct allocate_rules {
 	const char *driver_name, *node_name;
 	const struct tables *tables;
-	const struct pool_list *pools; /* for messages; may be NULL */
+	const struct pool_list *pools; /* may be NULL */
 	const struct strlist *taken; /* devices that a claim has without a row in the allocations table */
 	bool warn_unknown;           /* unknown parameters are no error */
 };

@@ -262,10 +262,40 @@ static int check_limit(const struct pool *pool, const struct limit *limit,
 	return 0;
 }
 
+static enum vlan_proto vlan_proto_of(const struct device_config *config)
+{
+	return config->vf ? config->vf->vlan_proto.v : VLAN_8021Q;
+}
+
+/* The other networks of a vfPool are on the same port, so another VLAN would lead into one of them, past its limits and filter. */
+static int check_vlan_in_vf_pool(
+	const struct pool *pool, const struct limits_use *use, struct err *err)
+{
+	struct device_config of_pool = {0};
+	const char *changed = NULL;
+
+	if (parameters_add_defaults(&of_pool, pool->parameters, err) < 0)
+		return -1;
+	if (strlist_has(use->own, "vlan") && use->config->vlan.v != of_pool.vlan.v)
+		changed = "vlan";
+	else if (strlist_has(use->own, "vf.vlanProto") &&
+		 vlan_proto_of(use->config) != vlan_proto_of(&of_pool))
+		changed = "vf.vlanProto";
+	rec_fini(&rec_device_config, &of_pool);
+	if (!changed)
+		return 0;
+	return err_field(err,
+		"parameters.%s: a claim cannot change the VLAN of %s, which has a vfPool: ask for the network of that VLAN, or allow the VLAN under vlans in this network's limits",
+		changed, pool_title(pool).s);
+}
+
 int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	const struct limit *limit = pool ? limits_find(&pool->limits, use->namespace) : NULL;
 
+	if (pool && pool->vf_pool && !(limit && limit->vlans.v) &&
+		check_vlan_in_vf_pool(pool, use, err) < 0)
+		return -1;
 	if (!pool || pool->limits.n == 0)
 		return 0;
 	if (!limit)

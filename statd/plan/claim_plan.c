@@ -410,6 +410,27 @@ static const struct pool *find_pool(const struct making *m, const struct plan_it
 	return pool ? pool : pool_resolve(m->rules->pools, item->manager, device, NULL);
 }
 
+/* Replaces a pool of a vfPool by the one that the item's class names, or else its claim. An allocation has chosen already. */
+static int choose_in_vf_pool(const struct making *m, const struct plan_item *item, const struct pool **pool, struct err *err)
+{
+	const char *name = own_configs_pool(&m->configs, item->result->request);
+	const struct pool *named = name ? pool_find(m->rules->pools, name) : NULL;
+
+	if (m->rules->is_example || table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, item->result->device))
+		return 0;
+	if (pools_have_same_devices(named, *pool)) {
+		*pool = named;
+		return 0;
+	}
+	if (!name)
+		return err_field(err,
+			"parameters.pool: is missing, and device %s is in the VF pool %s, which has no settings of its own: use the DeviceClass of a network, such as %s",
+			item->result->device, (*pool)->vf_pool, (*pool)->name);
+	return err_field(err,
+		"parameters.pool: device %s is in the VF pool %s, and on this node no network %s has that vfPool. If the configuration has changed, delete the pod to get another device.",
+		item->result->device, (*pool)->vf_pool, name);
+}
+
 /* A claim that names its pool is checked by plan_fit(), and a command has got its device just now. */
 static int check_keeps_filter(const struct making *m, const struct plan_item *item, struct err *err)
 {
@@ -436,6 +457,8 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 		return err_set(err, ERR_INVALID,
 			"device %s is no longer in a %s, so it is unknown which limits and filters apply: delete the pod to get another device",
 			device->name, pool_title_by_name(m->rules->pools, "").noun);
+	if (pool && pool->vf_pool && choose_in_vf_pool(m, item, &pool, err) < 0)
+		return -1;
 	item->logical_pool = xstrdup(pool ? pool->name : "");
 	if (annotation_apply(item, pool, m->rules->address_pools, err) < 0 ||
 		own_configs_merge(&m->configs, pool, item, err) < 0 || check_keeps_filter(m, item, err) < 0)

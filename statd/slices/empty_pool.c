@@ -54,7 +54,7 @@ char *pool_why_without_devices(
 	cleanup_free char *why = NULL;
 
 	TABLE_FOR_EACH (at, tables->devices)
-		if (str_equal(device_row_of(at)->pool, pool->name))
+		if (str_equal(device_row_of(at)->pool, pool_published_name(pool)))
 			return NULL;
 	if (!pool->filter)
 		return xstrdup("it has no filter: \"filter: {}\" takes every device");
@@ -65,7 +65,9 @@ char *pool_why_without_devices(
 
 		/* the device's own note says why it is not offered */
 		if (distance == 0 &&
-			pool_resolve(&config->spec.pools, manager, row->device, NULL) == pool)
+			pools_have_same_devices(
+				pool_resolve(&config->spec.pools, manager, row->device, NULL),
+				pool))
 			return NULL;
 		if (distance < least) {
 			least = distance;

@@ -198,7 +198,7 @@ static void place_allocated(
 
 		ret->note = note_pools(text, &names);
 	} else {
-		ret->pool = pool->name;
+		ret->pool = pool_published_name(pool);
 		ret->multus = multus_copy(first->multus);
 	}
 }
@@ -221,7 +221,7 @@ static void place_free(
 		ret->note = xstrdup(err.message);
 		return;
 	}
-	ret->pool = pool->name;
+	ret->pool = pool_published_name(pool);
 	if (names.n > 1) {
 		ret->note = note_pools(pool->is_network ? "device matches multiple networks" : "device matches multiple pools", &names);
 		ret->level = LOG_ERROR;

@@ -69,7 +69,8 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 		const struct pool *pool = pool_resolve(&s->config.spec.pools,
 			manager_type_parse(row->manager), row->device, NULL);
 
-		if (row->note && pool && str_equal(pool->name, network->name))
+		if (row->note && pool &&
+			str_equal(pool_published_name(pool), network_published_name(network)))
 			return xasprintf("%s is not offered: %s", row->name, row->note);
 	}
 	return xstrdup("netclaim has just found its devices, and is about to offer them");
@@ -115,7 +116,7 @@ static json_t *settings_id(const struct node_config_spec *spec, const struct net
 static bool has_devices(const struct statd *s, const struct network *network)
 {
 	TABLE_FOR_EACH (at, s->tables.devices)
-		if (str_equal(device_row_of(at)->pool, network->name))
+		if (str_equal(device_row_of(at)->pool, network_published_name(network)))
 			return true;
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		const struct device_row *device = device_row_get(&s->tables, row->device_name);

@@ -515,11 +515,18 @@ static void add_device(
 {
 	const struct alloc_row *claimed = alloc_row_of(table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device->name));
 	const char *pool = !device->pool && claimed && device->device->form.v == FORM_SPARE ? claimed->logical_pool : device->pool;
-	struct pool_status *p = pool ? LIST_FIND(&r->pools, name, pool) : NULL;
+	bool is_matched = false;
 
-	strlist_add(p ? &p->devices : &r->unmatched, device->name);
-	if (p && claimed)
-		strlist_add(&p->allocated, device->name);
+	LIST_FOR_EACH (struct pool_status, p, &r->pools) {
+		if (!str_equal(p->vf_pool ? p->vf_pool : p->name, pool))
+			continue;
+		is_matched = true;
+		strlist_add(&p->devices, device->name);
+		if (claimed && (!p->vf_pool || str_equal(claimed->logical_pool, p->name)))
+			strlist_add(&p->allocated, device->name);
+	}
+	if (!is_matched)
+		strlist_add(&r->unmatched, device->name);
 }
 
 /* A shared device has one capacity that each share takes 1 of. */
@@ -534,18 +541,18 @@ static int64_t count_shares(const struct device *device)
 	return n;
 }
 
-/* Sets freeDevices for a network, and for a pool with a shared device. In any other pool a device serves one pod, so
+/* Sets freeDevices for a network, and for a pool with a shared device or a vfPool. In any other pool a device serves one pod, so
  * the client subtracts the allocated devices from all devices. */
 static void add_free_devices(const struct tables *tables, struct pool_status *to)
 {
-	bool is_counted = to->is_network.v;
+	bool is_counted = to->is_network.v || to->vf_pool;
 	int64_t n = 0;
 
 	TABLE_FOR_EACH (at, tables->devices) {
 		const struct device_row *row = device_row_of(at);
 		int64_t left;
 
-		if (!str_equal(row->pool, to->name))
+		if (!str_equal(row->pool, to->vf_pool ? to->vf_pool : to->name))
 			continue;
 		is_counted |= row->device->allow_multiple.v;
 		left = row->device->allow_multiple.v ? count_shares(row->device) : 1;
@@ -583,6 +590,7 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 
 		r.pools.v[r.pools.n++] = (struct pool_status){
 			.name = xstrdup(p->name),
+			.vf_pool = xstrdup_opt(p->vf_pool),
 			.filter = p->filter
 					  ? rec_packed(&rec_pool_filter, p->filter)
 					  : NULL,

@@ -125,7 +125,8 @@ static struct tally_row *find_tally(const struct scraping *to, const char *manag
 
 	while (manager_types[m] && manager_types[m] != type)
 		m++;
-	while (p < list->pools.n && !str_equal(list->pools.v[p].name, pool))
+	while (p < list->pools.n && !str_equal(list->pools.v[p].name, pool) &&
+		!str_equal(pool_published_name(&list->pools.v[p]), pool))
 		p++;
 	return &to->tallies[m * (list->pools.n + 1) + p];
 }
@@ -150,6 +151,18 @@ static void count_rows(const struct scraping *to)
 	}
 }
 
+/* NULL if the row has no sample. The first pool of a vfPool has its devices, which are counted once, under that name. */
+static const char *pool_label(const struct pool_list *list, size_t at, const struct tally_row *row, enum tally_column which)
+{
+	const struct pool *pool = at < list->pools.n ? &list->pools.v[at] : NULL;
+
+	if (pool && pool->vf_pool && which == TALLY_DEVICES)
+		return row->n[TALLY_DEVICES] > 0 ? pool->vf_pool : NULL;
+	if (row->n[TALLY_DEVICES] + row->n[TALLY_ALLOCATIONS] == 0)
+		return NULL;
+	return pool ? pool->name : "";
+}
+
 /* A manager without a device in a pool has no sample for it. */
 static void put_tallies(const struct scraping *to, enum tally_column which)
 {
@@ -158,12 +171,12 @@ static void put_tallies(const struct scraping *to, enum tally_column which)
 	const struct tally_row *row = to->tallies;
 
 	for (;; manager++) {
-		for (size_t p = 0; p <= list->pools.n; p++, row++)
-			if (row->n[TALLY_DEVICES] + row->n[TALLY_ALLOCATIONS] > 0)
-				put(to,
-					VALUES(*manager ? (*manager)->name : "",
-						p < list->pools.n ? list->pools.v[p].name : ""),
-					(double)row->n[which]);
+		for (size_t p = 0; p <= list->pools.n; p++, row++) {
+			const char *pool = pool_label(list, p, row, which);
+
+			if (pool)
+				put(to, VALUES(*manager ? (*manager)->name : "", pool), (double)row->n[which]);
+		}
 		if (!*manager)
 			return;
 	}
@@ -300,7 +313,7 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Operations that are running, including those that statd started itself."},
 			.value = (double)to->s->n_jobs},
 		{{"netclaim_devices", METRIC_GAUGE, {"manager", "pool"},
-			 "Devices that the managers report."},
+			 "Devices that the managers report. VFs that networks share are counted once, under the name of their vfPool."},
 			.put = put_devices},
 		{{"netclaim_allocations", METRIC_GAUGE, {"manager", "pool"},
 			 "Allocations of devices to claims on this node."},

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/kube/objects/network_nodes.h"
 
+#include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/json_member.h"
 
@@ -30,6 +31,47 @@ int network_selector_init(struct selector *ret, const json_t *network, struct er
 			continue;
 		selector_fini(ret);
 		return -1;
+	}
+	return 0;
+}
+
+/* The caller frees the result. */
+static char *key_in_vf_pool(const json_t *network, const char *name)
+{
+	const json_t *selector = json_object_get(network, "nodeSelector");
+	json_auto_t *key = json_pack("[ss O*]", text_at(network, "vfPool"), name,
+		json_object_size(selector) > 0 ? selector : NULL);
+
+	return json_canonical(key);
+}
+
+int networks_check_vf_pool_nodes(const json_t *networks, size_t *ret_at, struct err *err)
+{
+	json_auto_t *present = json_object();
+
+	JSON_FOR_EACH (network, networks) {
+		cleanup_free char *key = key_in_vf_pool(network, text_at(network, "name"));
+
+		(void)json_object_set_new(present, key, json_true());
+	}
+	JSON_FOR_EACH_AT (i, network, networks) {
+		if (!*text_at(network, "vfPool"))
+			continue;
+		JSON_FOR_EACH (other, networks) {
+			cleanup_free char *key = NULL;
+
+			if (!str_equal(text_at(other, "vfPool"), text_at(network, "vfPool")) ||
+				json_equal(json_object_get(other, "nodeSelector"),
+					json_object_get(network, "nodeSelector")))
+				continue;
+			key = key_in_vf_pool(other, text_at(network, "name"));
+			if (json_object_get(present, key))
+				continue;
+			*ret_at = i;
+			return err_set(err, ERR_INVALID,
+				"network %.64s has the same vfPool on other nodes, where a pod of this network could not start: give both the same nodeSelector, or use another vfPool for those nodes",
+				text_at(other, "name"));
+		}
 	}
 	return 0;
 }

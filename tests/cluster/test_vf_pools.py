@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Networks with a vfPool from the chart's values: the real scheduler, operator and daemons."""
+
+import json
+import subprocess
+
+import pytest
+import yaml
+
+import netclaim as nc
+from adapter_node import PEER
+from annotated_pods import KEY, TAKEN, Annotated, has_limits
+from helm_chart import helm_path
+from procs import BUILD, ROOT, wait_for
+from world import configure, reaches
+
+ONE_VERSION = True
+pytestmark = pytest.mark.needs_root
+
+
+def vlan(number, **more):
+    sharing = {"name": f"vlan{number}", "type": "sriov", "parent": "port0", "vfPool": "fast"}
+    return sharing | {"vlan": number, "address": f"10.9.0.{number}/24"} | more
+
+
+def render(**values):
+    """Returns the DeviceClasses and policies of the chart's networks."""
+    argv = [helm_path("helm4"), "template", "netclaim", ROOT / "k8s", "--values=-"]
+    argv += ["--show-only=templates/networks.yaml"]
+    argv += ["--show-only=templates/multus.yaml"] if "multusAnnotation" in values else []
+    text = subprocess.check_output(argv, input=json.dumps(values), text=True)
+    return [found for found in yaml.safe_load_all(text) if found and "Config" not in found["kind"]]
+
+
+@pytest.fixture
+def node(simulation, real_node, played, world):
+    """Has one port, and the networks vlan10 to vlan59."""
+    cluster, node = played.cluster, real_node
+    if cluster.minor < 36:
+        pytest.skip("limits and the annotation need Kubernetes 1.36")
+    networks = [vlan(number, definitions=[f"old-{number}"]) for number in range(10, 60)]
+    multus = {"enabled": True}
+    installed = render(networks=networks, multusAnnotation=multus)
+    cluster.apply(*installed)
+    node.port = simulation.add("ice", "port0")
+    played.configure(*networks)
+    played.operator.start("operatord")
+    node.statd = node.start_statd("--prepare-wait", "30")
+    node.start_netnsd(via=world.node.inside())
+    via = world.node.inside(*simulation.via)
+    node.start_sriov("--sysfs-root", simulation.tree.path, via=via)
+    played.wait(lambda: len(node.published()) == 8)
+    annotated = Annotated(node, played, world, beside=False)
+    annotated.installed = installed
+    wait_for(lambda: has_limits(annotated.admit("old-10", dry=True)), 30, "the policy")
+    yield node
+    annotated.remove()
+    wait_for(lambda: not has_limits(annotated.admit("old-10", dry=True)), 30, "the policy's end")
+
+
+def ask(node, number, way):
+    """Creates a pod that asks for the VLAN's network, and returns the pod."""
+    cluster, name = node.cluster, f"vlan{number}"
+    if way == "template":
+        node.classes[name] = f"{name}.{nc.DRIVER}"
+        node.template(name, name)
+        return node.make_pod(name, name)
+    if way == "limit":
+        limits = {"limits": {f"{nc.DRIVER}/{name}": "1"}}
+        main = {"name": "main", "image": "none", "resources": limits}
+        return cluster.make_pod(node.namespace, name, spec={"containers": [main]})
+    pod = {"metadata": {"name": name, "annotations": {KEY: f"old-{number}"}}}
+    pod["spec"] = {"containers": [{"name": "main", "image": "none"}]}
+    return cluster.ok("POST", f"/api/v1/namespaces/{node.namespace}/pods", pod)
+
+
+def test_eight_pods_of_any_networks_get_eight_vfs(node, played, simulation, world, plugin):
+    cluster, ways = played.cluster, ("limit", "template", "annotation")
+    assert len([each for s in node.slices() for each in s["spec"]["devices"]]) == 8
+    by_device = {function.device: function for function in node.port.functions}
+    for at, number in enumerate((10, 17, 23, 24, 38, 41, 58, 59)):
+        made = ask(node, number, ways[at % len(ways)])["metadata"]
+        (claim,) = cluster.claims_of(cluster.wait_bound(node.namespace, made["name"])).values()
+        node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+        pod, sandbox = world.pod(), {"podUID": made["uid"], "sandboxID": made["name"]}
+        if TAKEN in made.get("annotations", ()):
+            sandbox["networks"] = made["annotations"][TAKEN]
+        node.hook.call("pod.attach", sandbox, [pod.fd])
+        (result,) = claim["status"]["allocation"]["devices"]["results"]
+        assert by_device.pop(result["device"]).port.vlan[0] == number
+        peer = f"{PEER}/24 dev {simulation.bridge(number)}"
+        configure(world.peer, f"address add {peer}")
+        assert reaches(pod, PEER)
+        configure(world.peer, f"address delete {peer}")
+    ask(node, 30, "limit")
+    cluster.wait_pending(node.namespace, "vlan30")
+    shown = plugin(f"explain {node.namespace}/vlan30")
+    assert "every VF of the VF pool fast" in shown and " vlan30 " in shown, shown
+
+
+def test_chart_and_statctl_make_the_same_classes():
+    networks = [vlan(20), vlan(21)]
+    config = nc.config({}, []) | {"spec": {"networks": networks}}
+    argv = [BUILD / "statctl", "check", "--expand", "-o", "json", "-"]
+    _, *classes = json.loads(subprocess.check_output(argv, input=json.dumps(config), text=True))[
+        "items"
+    ]
+    assert classes == render(networks=networks)
+
+
+def test_networks_of_one_vf_pool_need_the_same_nodes(played):
+    rack = {"nodeSelector": {"rack": "a"}}
+    apart = [vlan(20), vlan(21, **rack)]
+    by_rack = [vlan(20, **rack), vlan(21, **rack), vlan(20, vfPool="b", nodeSelector={"rack": "b"})]
+    for networks, status in (apart, 1), (by_rack, 0):
+        values = yaml.safe_dump({"networks": networks})
+        done = subprocess.run(
+            [BUILD / "statctl", "check", "-"], input=values, capture_output=True, text=True
+        )
+        assert done.returncode == status, done.stderr
+        assert ("has the same vfPool on other nodes" in done.stderr) == bool(status)
+    played.join("a", rack="a")
+    played.configure(*apart)
+    played.operator.start("operatord")
+    played.wait_status("network vlan21 has the same vfPool on other nodes")
+    played.configure(*by_rack)
+    played.wait(lambda: len(played["a"].networks()) == 2)

@@ -1,0 +1,191 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Networks that share the VFs of a port (vfPool), and parents with a PCI address or a range."""
+
+import json
+import subprocess
+
+import pytest
+import yaml
+
+import mprpc
+import netclaim as nc
+from adapter_node import PEER
+from lan_node import addresses_of
+from node_builder import Use
+from procs import BUILD, wait_for
+from world import reaches
+
+needs_root = pytest.mark.needs_root
+SHARING = {"type": "sriov", "parent": "port0", "vfPool": "fast"}
+
+
+def vlan(number, **more):
+    addresses = {"subnet": "10.9.0.0/24", "range": f"10.9.0.{number}", "addressSpace": f"v{number}"}
+    return SHARING | {"name": f"vlan{number}", "vlan": number} | addresses | more
+
+
+def start(node, *networks):
+    node.configure(nc.config({}, []) | {"spec": {"networks": list(networks)}})
+    node.start_daemons("netnsd", "dmgr-sriov")
+
+
+def use(node, function, network, parameters=None):
+    """A claim of the network's DeviceClass, or of a class that names no network."""
+    made = Use(node, function.device, parameters)
+    if network:
+        config = made.claim.object["status"]["allocation"]["devices"]["config"]
+        config.insert(0, nc.opaque({"pool": network}, source="FromClass"))
+        made.claim.write()
+    return made
+
+
+def pools_of(node):
+    return {name: each["attributes"]["pool"]["string"] for name, each in node.offered().items()}
+
+
+def check(*networks, options=(), **spec):
+    config = nc.config({}, []) | {"spec": {"networks": list(networks)} | spec}
+    argv = [BUILD / "statctl", "check", *options, "-"]
+    text = yaml.safe_dump(config)
+    return subprocess.run(argv, input=text, capture_output=True, text=True, check=False)
+
+
+@needs_root
+def test_any_vf_gets_the_vlan_address_and_filter_of_its_network(adapter_node):
+    node = adapter_node
+    port = node.simulation.add("ice", "port0")
+    networks = [vlan(number) for number in range(10, 59)] + [vlan(59, egress=[])]
+    start(node, *networks)
+    wait_for(lambda: len(node.offered()) == 8, 15, node.notes)
+    assert set(pools_of(node).values()) == {"fast"}
+    for number in 20, 59:
+        node.put_peer(number)
+    first, second, third, fourth = port.functions[:4]
+    with (
+        use(node, first, "vlan20") as a,
+        use(node, second, "vlan21") as b,
+        use(node, third, "vlan59") as closed,
+    ):
+        assert [addresses_of(each.pod) for each in (a, b)] == [["10.9.0.20"], ["10.9.0.21"]]
+        node.restart("statd", "dmgr-sriov")
+        for each in a, b, closed:
+            each.attach()  # as nrihookd does
+        assert [f.port.vlan[0] for f in (first, second, third, fourth)] == [20, 21, 59, 0]
+        assert reaches(a.pod, PEER) and not reaches(closed.pod, PEER)
+        assert not reaches(b.pod, PEER) and not reaches(b.pod, "10.9.0.20")
+        assert len(pools_of(node)) == 8 and set(pools_of(node).values()) == {"fast"}
+        pools = {p["name"]: p for p in json.loads(node.statctl("pools", "-o", "json"))["pools"]}
+        assert {(len(p["devices"]), p["freeDevices"]) for p in pools.values()} == {(8, 5)}
+        assert [pools[name]["allocated"] for name in ("vlan20", "vlan22")] == [[first.device], []]
+        assert not any("whyUnavailable" in pool for pool in pools.values())
+    with use(node, second, "vlan20") as later:
+        assert second.port.vlan[0] == 20 and reaches(later.pod, PEER)
+
+
+@needs_root
+@pytest.mark.parametrize(
+    "network, parameters, refusal",
+    [
+        ("vlan20", {"vlan": 21}, "parameters.vlan: a claim cannot change the VLAN"),
+        ("vlan20", {"vlan": 0}, "parameters.vlan: a claim cannot change the VLAN"),
+        ("vlan20", {"vf": {"vlan": 21}}, "parameters.vlan: a claim cannot change the VLAN"),
+        ("vlan20", {"vf": {"vlanProto": "802.1ad"}}, "vf.vlanProto: a claim cannot change"),
+        ("vlan20", {"pool": "vlan22"}, "parameters.pool: is vlan22"),
+        ("vlan21", None, "vlan21 is not allowed in the namespace default"),
+        (None, {"pool": "vlan21"}, "vlan21 is not allowed in the namespace default"),
+        (None, {"vlan": 21}, "parameters.pool: is missing"),
+        ("vlan30", None, "on this node no network vlan30 has that vfPool"),
+        ("vlan22", {"vlan": 21}, "21 is not allowed in namespace default"),
+    ],
+)
+def test_claim_does_not_reach_another_vlan(adapter_node, network, parameters, refusal):
+    node = adapter_node
+    (function,) = node.simulation.add("ice", "port0", 1).functions
+    closed, wide = [{"namespaces": ["other"]}], [{"vlans": ["22-23"]}]
+    start(node, vlan(20), vlan(21, limits=closed), vlan(22, limits=wide))
+    with pytest.raises(mprpc.Error, match=refusal):
+        use(node, function, network, parameters).prepare()
+    assert function.port.vlan[0] == 0
+    for name, allowed in ("vlan20", 20), ("vlan22", 23):
+        with use(node, function, name, {"vlan": allowed}):
+            assert function.port.vlan[0] == allowed
+
+
+@needs_root
+def test_networks_begin_to_share_under_a_running_pod(adapter_node):
+    node = adapter_node
+    first, second = node.simulation.add("ice", "port0", 2).functions
+    apart = [vlan(number, count=1) for number in (20, 21)]
+    start(node, *({key: each[key] for key in each if key != "vfPool"} for each in apart))
+    node.put_peer(20)
+    with use(node, first, "vlan20") as running:
+        node.change_spec(networks=[vlan(21), vlan(20)])
+        running.attach()  # as nrihookd does for a new statd
+        wait_for(lambda: set(pools_of(node).values()) == {"fast"}, 15, lambda: pools_of(node))
+        assert reaches(running.pod, PEER) and not node.rows()[0].get("Problems")
+    with use(node, second, "vlan20") as later:
+        assert reaches(later.pod, PEER)
+
+
+@needs_root
+def test_parent_by_pci_address_and_range(adapter_node):
+    node = adapter_node
+    port, other = node.simulation.add("ice", "port0"), node.simulation.add("ice", "port1")
+    short = port.address.removeprefix("0000:").upper()
+    vfs = {"type": "sriov", "vlan": 20}
+    start(
+        node,
+        vfs | {"name": "rest", "parent": port.address, "count": 1},
+        vlan(20, parent=f"{short}#1-2"),
+        vfs | {"name": "one", "parent": "port1#1", "count": 3},
+    )
+    wait_for(lambda: len(node.offered()) == 4, 15, node.notes)
+    assert [len(port.functions), len(other.functions)] == [4, 3]
+    wanted = zip([*port.functions[1:], other.functions[1]], ["fast", "fast", "rest", "one"])
+    assert pools_of(node) == {function.device: pool for function, pool in wanted}
+    node.put_peer(20)
+    with use(node, port.functions[2], "vlan20") as pod:
+        assert reaches(pod.pod, PEER)
+
+
+APART = {"type": "sriov", "name": "b"}
+
+
+@pytest.mark.parametrize(
+    "second, mistake",
+    [
+        (vlan(21, parent="port1"), "[1].parent: differs from that of network vlan20"),
+        (vlan(21, count=4), "[1].count: differs from that of network vlan20"),
+        (vlan(21, vfPool="vlan20", parent="port1"), "is also the name of network vlan20"),
+        ({"name": "b", "vfPool": "fast"}, "vfPool: is for the type sriov"),
+        (APART | {"parent": "port0#3-9"}, "[1].parent: has some of the VFs of network vlan20"),
+        (APART | {"parent": "port0#4-9", "count": 9}, "count: is the number of all VFs"),
+        ({"name": "b", "parent": "eth0#1"}, "parent: has a range of VFs, and the type is macvlan"),
+        *(
+            (APART | {"parent": f"port0#{numbers}"}, "must end in one VF or one range")
+            for numbers in ("", "5-4", "4,6", "4-", "4096", "-1", "9" * 30)
+        ),
+    ],
+)
+def test_mistake_names_its_field(second, mistake):
+    shared = {"parent": "port0#0-3"} if second.get("parent", "").startswith("port0#") else {}
+    done = check(vlan(20, **shared), second)
+    assert done.returncode == 1 and mistake in done.stderr, done.stderr
+
+
+def test_pools_of_the_long_form_need_the_same_filter():
+    pools = [{"name": n, "vfPool": "fast", "filter": {"pciAddrs": ["0000:03:*"]}} for n in "ab"]
+    sriov = {"deviceManagerConfigs": {"sriov": {"enabled": True}}}
+    assert check(pools=pools, **sriov).returncode == 0
+    pools[1]["filter"] = {}
+    assert "so both need the same value of filter" in check(pools=pools, **sriov).stderr
+
+
+def test_networks_without_the_setting_keep_their_division():
+    apart = [{"type": "sriov", "parent": "port0", "name": name} for name in "abc"]
+    apart[1]["count"] = 2
+    spec = json.loads(check(*apart, options=["--expand", "-o", "json"]).stdout)["items"][0]["spec"]
+    shares = [pool["filter"]["pfNames"] for pool in spec["pools"]]
+    assert shares == [["port0#0-7"], ["port0#8-9"], ["port0#10-17"]]
+    (iface,) = spec["deviceManagerConfigs"]["sriov"]["ifaces"]
+    assert iface == {"ifName": "port0", "vfCount": 18, "bringUp": True}
