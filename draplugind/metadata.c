@@ -116,7 +116,7 @@ static json_t *network_data(const struct prepared_device *device)
 
 	for (size_t i = 0; i < device->addresses.n; i++)
 		(void)json_array_append_new(ips, json_string(device->addresses.v[i]));
-	return json_pack("{s:s, s:o*, s:s*}", "interfaceName", device->if_name, "ips", ips, "hardwareAddress",
+	return json_pack("{s:s*, s:o*, s:s*}", "interfaceName", device->if_name, "ips", ips, "hardwareAddress",
 		device->mac);
 }
 
@@ -127,7 +127,7 @@ static json_t *device_object(const struct metadata *m, const struct prepared_dev
 
 	if (packed_size(device->attributes))
 		(void)json_object_set_new(o, "attributes", sorted(device->attributes));
-	if (device->if_name)
+	if (device->if_name || device->addresses.n > 0)
 		(void)json_object_set_new(o, "networkData", network_data(device));
 	return o;
 }

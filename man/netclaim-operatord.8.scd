@@ -291,8 +291,8 @@ _gateway_
 
 _device-info_
 	_pci-address_ and _pf-pci-address_ of a VF or a whole NIC. Unlike Multus, operatord writes no _rdma-device_,
-	_vhost-net_ or _representor-device_. If a pod has several devices on vfio-pci, their entries have neither
-	_device-info_ nor _mac_.
+	_vhost-net_ or _representor-device_. If a pod has several devices on vfio-pci from before release 0.7.0,
+	their entries have neither _device-info_ nor _mac_.
 
 _dns_ is always empty, and there is no _mtu_. If Multus is installed too, it first writes a value that lists only
 _eth0_, and operatord replaces that value. Nothing is written while the pod's node cannot reach the API server.

@@ -1294,7 +1294,9 @@ _driver_ (text)
 	With _vfio-pci_, the VF or whole NIC is bound to that driver for the claim, if its pool allows that. By
 	default the device has the driver that its pool names, or else its own driver.
 
-	On vfio-pci the pod gets no interface. _default_ and an empty value select the default.
+	On vfio-pci the pod gets no interface. It can get addresses from _interface.addresses_ and from the ranges
+	of an address pool, which its program reads from the claim's status or the metadata file. The pool's routes do
+	not apply. _default_ and an empty value select the default.
 
 _addVhostMount_ (boolean)
 	Whether containers get /dev/vhost-net and /dev/net/tun. The default is the pool's field of this name.

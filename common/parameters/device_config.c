@@ -88,7 +88,7 @@ PARAMETERS_OF(device_config_fields){
 			&rec_bond_options,
 			"Makes the device a member of a bond in the pod, together with the claim's other "
 			"devices that have `bond` and the same `podIfName`.")),
-	PARAMETER(KINDS_WITH_LINK | KIND_VFIO_VF, SCOPE_MEMBER | SCOPE_LINK | SCOPE_NETWORK,
+	PARAMETER(KINDS_WITH_ADDRESS, SCOPE_MEMBER | SCOPE_LINK | SCOPE_NETWORK,
 		LIMIT_NAME_ONLY, NULL,
 		REC_SUB(struct device_config, interface, "interface", REC_OPTIONAL,
 			struct interface_options, &rec_interface_options,
@@ -182,12 +182,12 @@ PARAMETERS_OF(device_config_fields){
 			REC_OPTIONAL, MAX_DEFINITIONS, check_definition,
 			"NetworkAttachmentDefinitions, each as `NAMESPACE/NAME` or `NAME`. The device gets "
 			"the settings of an entry in the pod's annotation of Multus that names one of them.")),
-	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS, NULL,
+	PARAMETER(KINDS_WITH_ADDRESS, SCOPE_NETWORK, LIMIT_ADDRESS, NULL,
 		REC_STR(struct device_config, ipv4_address, "ipv4Addr", REC_OPTIONAL,
 			MAX_ADDRESS_TEXT, check_ipv4_prefix,
 			"One more entry of `interface.addresses`, like `10.0.0.2/24`. There is no default."),
 		COUNTS_AS("interface.addresses")),
-	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS, NULL,
+	PARAMETER(KINDS_WITH_ADDRESS, SCOPE_NETWORK, LIMIT_ADDRESS, NULL,
 		REC_STR(struct device_config, ipv6_address, "ipv6Addr", REC_OPTIONAL,
 			MAX_ADDRESS_TEXT, check_ipv6_prefix,
 			"One more entry of `interface.addresses`, like `fd00::2/64`. There is no default."),

@@ -7,6 +7,7 @@ static const struct {
 	unsigned kinds;
 	const char *one, *many;
 } names[] = {
+	{KINDS_WITH_ADDRESS, NULL, "devices with an interface of their own or on vfio-pci"},
 	{KINDS_WITH_LINK, NULL, "devices with an interface of their own"},
 	{KINDS_WITH_LINK & ~(unsigned)KIND_IB_VF, NULL,
 		"devices with an Ethernet interface of their own"},

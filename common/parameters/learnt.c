@@ -94,6 +94,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_STRLIST(struct learnt, outranked, "outranked", REC_OPTIONAL, 0, NULL,
 			"the interfaces whose preferred default routes come behind this link's")),
+	PARAMETER_PART(NULL,
+		REC_STR(struct learnt, entry_interface, "entryInterface", REC_OPTIONAL, 0, NULL,
+			"for a device on vfio-pci: the interface of its entry in the pod's annotation")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

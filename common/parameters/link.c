@@ -220,13 +220,13 @@ PARAMETERS_OF(interface_fields){
 			"Where the addresses come from: with `Static`, the default, from `addresses` and "
 			"`addressPool`; with `DHCP` from a server; with `SLAAC` from a router; with `Inherit` "
 			"from the interface on the host. With `Unnumbered` there are none.")),
-	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESSES, NULL,
+	PARAMETER(KINDS_WITH_ADDRESS, SCOPE_NETWORK, LIMIT_ADDRESSES, NULL,
 		REC_RECS(struct interface_options, addresses, "addresses",
 			REC_SHORT | REC_CLEARS, MAX_LINK_ADDRESSES, struct address_option,
 			&rec_address_option,
 			"Static IP addresses. Each is a text like `10.0.0.2/24`, or an object with that text "
 			"as `address`.")),
-	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_ADDRESS_POOL, "an address from $",
+	PARAMETER(KINDS_WITH_ADDRESS, SCOPE_NETWORK, LIMIT_ADDRESS_POOL, "an address from $",
 		REC_STR(struct interface_options, address_pool, "addressPool", REC_OPTIONAL, 0,
 			check_pool_name,
 			"The address pool from which the interface gets an address of each family, beside "

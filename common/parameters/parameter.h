@@ -25,12 +25,14 @@ enum device_kind {
 	KIND_CHILD = 1 << 7, /* created in the pod, on top of a link of the host */
 	KIND_QUEUE = 1 << 8,
 };
-#define KINDS_ANY       (2u * KIND_QUEUE - 1)
-#define KINDS_VFIO      (KIND_VFIO_NIC | KIND_VFIO_VF)
-#define KINDS_WITH_LINK (KINDS_ANY & ~(unsigned)(KINDS_VFIO | KIND_QUEUE))
-#define KINDS_VF        (KIND_VF | KIND_IB_VF | KIND_VFIO_VF)
-#define KINDS_MEMBER    (KIND_LINK | KIND_NIC | KIND_PF | KIND_VF) /* of a bond */
-#define KINDS_PCI       (KINDS_VF | KIND_NIC | KIND_PF | KIND_VFIO_NIC)
+#define KINDS_ANY          (2u * KIND_QUEUE - 1)
+#define KINDS_VFIO         (KIND_VFIO_NIC | KIND_VFIO_VF)
+#define KINDS_WITH_LINK    (KINDS_ANY & ~(unsigned)(KINDS_VFIO | KIND_QUEUE))
+/* A program that has a device on vfio-pci reads its addresses from the claim's status or the metadata file. */
+#define KINDS_WITH_ADDRESS (KINDS_WITH_LINK | KINDS_VFIO)
+#define KINDS_VF           (KIND_VF | KIND_IB_VF | KIND_VFIO_VF)
+#define KINDS_MEMBER       (KIND_LINK | KIND_NIC | KIND_PF | KIND_VF) /* of a bond */
+#define KINDS_PCI          (KINDS_VF | KIND_NIC | KIND_PF | KIND_VFIO_NIC)
 
 enum parameter_scope {
 	SCOPE_PORT = 1 << 0,   /* each device for itself, on the host; all that Multus leaves */

@@ -159,7 +159,9 @@ JSON_MASK(claim_metadata_mask, {"namespace", NULL}, {"name", NULL}, {"resourceVe
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL}, {"reason", NULL});
 JSON_MASK(function_mask, {"Addr", NULL}, {"PFAddr", NULL});
 JSON_MASK(mac_mask, {"mac", NULL}, {"hardwareAddr", NULL});
-JSON_MASK(config_mask, {"driver", NULL}, {"vf", &mac_mask}, {"interface", &mac_mask});
+JSON_MASK(learnt_mask, {"entryInterface", NULL});
+JSON_MASK(config_mask, {"driver", NULL}, {"vf", &mac_mask}, {"interface", &mac_mask},
+	{"learnt", &learnt_mask});
 JSON_MASK(data_mask, {"Manager", NULL}, {"Dev", &function_mask}, {"Config", &config_mask});
 JSON_MASK(device_mask, {"driver", NULL}, {"conditions", &condition_mask}, {"data", &data_mask},
 	{"networkData", NULL});
@@ -201,6 +203,9 @@ static void add_status_device(struct status_claim *claim, const json_t *entry)
 		.mac = copy_member(network, "hardwareAddress"),
 		.has_no_link = has_no_link(entry)};
 
+	if (!*device.interface)
+		str_replace(&device.interface,
+			text_at(member_of(data, "Config", "learnt"), "entryInterface"));
 	if (!device.mac)
 		device.mac = copy_member(member_of(data, "Config", "vf"), "mac");
 	if (!device.mac)
@@ -292,9 +297,8 @@ static bool put_network(struct buf *out, const struct status_network *network,
 			"gateway", encode_addresses(&network->gateways)));
 }
 
-/* A network without an interface is on vfio-pci. Returns the one such function. With several the match is
- * unknown, so the result is a device without data. NULL if there are
- * too few. */
+/* A function on vfio-pci that 0.6.0 or an earlier release has prepared does not name its entry. Returns the one such
+ * function. With several the match is unknown, so the result is a device without data. NULL if there are too few. */
 static const struct status_device *find_unnamed_device(
 	const struct status_pod *pod, const struct status_claim *claim)
 {

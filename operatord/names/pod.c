@@ -185,7 +185,9 @@ static bool is_endpoint_address(const struct ip_prefix *ip)
 static void add_device(struct names_claim *claim, const json_t *device)
 {
 	const char *pool = text_at(json_object_get(device, "data"), "LogicalPool");
-	const bool is_ready = has_condition(device, "NetworkReady");
+	/* a device on vfio-pci has no interface, and so no condition NetworkReady */
+	const bool is_ready = has_condition(
+		device, find_condition(device, "NetworkReady") ? "NetworkReady" : "Ready");
 	const size_t n_before = claim->addresses.n;
 
 	JSON_FOR_EACH (text, json_object_get(json_object_get(device, "networkData"), "ips")) {

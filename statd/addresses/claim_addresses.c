@@ -413,6 +413,10 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 		return err_field(err,
 			"parameters.interface.stableMAC: an ipvlan interface has the address of its parent, so this has an effect only with DHCP, which %s does not have: remove it",
 			address_pool_title(pool).s);
+	if (config_driver(config) && (pool->dhcp || pool->ipam || pool->conflict_detection.v))
+		return err_field(err,
+			"parameters.interface.addressPool: %s has %s, which needs an interface, and a device on %s has none: use a range without it",
+			address_pool_title(pool).s, pool->dhcp ? "dhcp" : pool->ipam ? "ipam" : "conflictDetection", config->driver);
 	address_wants_expire(&turns->wants, pools, now_ms());
 	if (pool->ranges.n > 0)
 		list_in_use(pools, tables, use, config, &request.in_use);

@@ -429,6 +429,8 @@ void routes_describe(const struct address_source *source, const struct device_co
 {
 	cleanup_strlist struct strlist gateways = {0};
 
+	if (config_driver(config)) /* the pod's program does the routing */
+		return;
 	list_gateways(source, config, &gateways);
 	set_routers(source, &gateways, config);
 	take_written_routes(source->pool, config);

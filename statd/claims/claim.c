@@ -291,22 +291,27 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 	return list;
 }
 
-/* if_name: that which the pod has, or will have. The API refuses an address that is listed twice, and a link can have the
- * same one for several peers. */
+/* if_name: that which the pod has, or will have. A device on vfio-pci has no interface to read the addresses from, so it has
+ * those of its parameters. The API refuses an address that is listed twice, and a link can have the same one for several peers. */
 static json_t *network_data(const struct alloc_row *row, const char *if_name)
 {
-	const struct strlist *all = &row->addresses;
-	json_t *ips = NULL;
+	cleanup_strlist struct strlist all = {0};
+	const char *mac = row->mac;
+	json_t *ips;
 
-	for (size_t i = 0; i < all->n; i++) {
-		const struct strlist before = {.v = all->v, .n = i};
-
-		if (strlist_has(&before, all->v[i]))
-			continue;
-		ips = ips ? ips : json_array();
-		(void)json_array_append_new(ips, json_string(all->v[i]));
+	for (size_t i = 0; i < row->addresses.n; i++)
+		strlist_add_once(&all, row->addresses.v[i]);
+	if (config_driver(row->config) && config_interface(row->config)->addresses.n > 0) {
+		LIST_FOR_EACH (const struct address_option, own, &config_interface(row->config)->addresses)
+			strlist_add_once(&all, own->address->text);
+		mac = config_mac(row->config);
 	}
-	return json_pack("{ss ss* so*}", "interfaceName", if_name, "hardwareAddress", row->mac, "ips", ips);
+	if (!if_name && all.n == 0)
+		return NULL;
+	ips = all.n > 0 ? json_array() : NULL;
+	for (size_t i = 0; i < all.n; i++)
+		(void)json_array_append_new(ips, json_string(all.v[i]));
+	return json_pack("{ss* ss* so*}", "interfaceName", if_name, "hardwareAddress", mac, "ips", ips);
 }
 
 /* Adds the kinds of the problems that the message of the condition Ready describes. The rest of data is needed to free the
@@ -340,8 +345,7 @@ static int add_entry(const struct alloc_row *row, const struct alloc_row *shown,
 		return -1;
 	add_problem_kinds(d.data, row);
 	d.conditions = conditions_of(row, if_name != NULL, working_member, now);
-	if (if_name)
-		d.network_data = network_data(shown, if_name);
+	d.network_data = network_data(shown, if_name);
 	(void)json_array_append_new(list, rec_encode(&rec_claim_device_status, &d));
 	json_decref(d.data);
 	json_decref(d.conditions);

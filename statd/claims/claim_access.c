@@ -16,6 +16,16 @@ static int settle_driver(const struct pool *pool, struct device_config *c,
 	if (pool && pool->driver && !config_driver(c)) {
 		str_replace(&c->driver, pool->driver);
 	}
+	/* later steps know a device with addresses and no interface by this parameter */
+	if (!config_driver(c) && config_has_addresses(c) && present &&
+		!device->kernel_if_name) {
+		if (!str_equal(present, DRIVER_VFIO))
+			return err_field(err,
+				"parameters.interface: device %s has the driver %s and no interface, so it gets addresses only with \"driver: " DRIVER_VFIO
+				"\"",
+				device->name, present);
+		str_replace(&c->driver, present);
+	}
 	if (!config_driver(c) || str_equal(c->driver, present) ||
 		(pool && pool_allows_driver(pool, c->driver)))
 		return 0;

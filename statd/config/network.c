@@ -67,6 +67,19 @@ static int check_addresses(const struct network *n, struct err *err)
 	return check_ranges(n, err);
 }
 
+/* The first field about addresses that only the kernel can put into effect, or NULL. */
+static const char *field_needing_link(const struct network *n)
+{
+	const struct address_pool *a = &n->addresses;
+
+	return n->dhcp.v                 ? "dhcp"
+	       : a->ipam                 ? "ipam"
+	       : a->routes.n > 0         ? "routes"
+	       : a->discovery.v          ? "discovery"
+	       : a->conflict_detection.v ? "conflictDetection"
+					 : NULL;
+}
+
 static int check_parameters(const struct network *n, struct err *err)
 {
 	static const unsigned kinds[] = {[NETWORK_MACVLAN] = KIND_CHILD,
@@ -113,11 +126,10 @@ static int check_parameters(const struct network *n, struct err *err)
 			c->driver);
 	if (c->vlan.set || (c->vf && c->vf->vlan.set))
 		return err_field(err, "parameters.vlan: write it beside the network's name");
-	if (config_driver(c) && (n->subnet || n->address || n->addresses.ranges.n ||
-					n->dhcp.v || n->addresses.ipam || n->address_pool))
-		return err_field(err,
-			"parameters.driver: a device on %s has no interface for the network's addresses: remove them",
-			c->driver);
+	if (config_driver(c) && field_needing_link(n))
+		return err_set(err, ERR_INVALID,
+			"%s: needs an interface, and a device on %s has none: remove this field",
+			field_needing_link(n), c->driver);
 	return parameters_fit(c, kinds[n->type.v], subject, err);
 }
 

@@ -112,7 +112,8 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 static bool needs_survey(
 	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
 {
-	return item->manager->moves_link && row_needs_attach(row) &&
+	return item->manager->moves_link &&
+	       (row_needs_attach(row) || (!row->multus && config_driver(row->config))) &&
 	       (row_address_pool(g->s, row) || config_interface(row->config)->addresses.n > 0);
 }
 

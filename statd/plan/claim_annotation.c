@@ -264,6 +264,8 @@ int annotation_apply(struct plan_item *item, const struct pool *pool,
 	rc = read_settings(item->entry, address_pool_of(pool, address_pools), &settings, err);
 	if (!pool || !config_driver(pool->parameters))
 		settings.pod_if_name = xstrdup(item->entry_if_name);
+	else
+		config_learnt(&settings)->entry_interface = xstrdup(item->entry_if_name);
 	for (size_t i = 0; i < item->outranked.n; i++)
 		strlist_add(&config_learnt(&settings)->outranked, item->outranked.v[i]);
 	if (rc == 0 && item->entry->ips.n == 0 && needs_ips(pool))

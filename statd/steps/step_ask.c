@@ -64,14 +64,16 @@ static bool asks_only_for_static(const struct goal *g, const struct allocation *
 
 /* --- from the prepare to the attach ------------------------------------------------------- */
 
-/* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these. */
+/* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these.
+ * A device on vfio-pci has no attach. */
 static bool attach_can_finish(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct address_pool *pool = row_address_pool(g->s, row);
 
 	return a->aim == AIM_PREPARED && g->now.step != STEP_ASK_ALONE &&
-	       a->search.pace == PACE_USUAL && !(a->due & DUE(STEP_ASK_ALONE)) &&
+	       !config_driver(row->config) && a->search.pace == PACE_USUAL &&
+	       !(a->due & DUE(STEP_ASK_ALONE)) &&
 	       (!pool || (address_pool_has_ranges(pool) && !row_has_only_address(g->s, row)));
 }
 

@@ -192,6 +192,7 @@ static void choose_questions(
 		const bool is_static = address_is_static(g, a, i);
 		const bool is_near = strlist_has(&survey->near, address_at(g, a, i));
 		const int rc = is_static ? check_static(g, a, i, survey, &err) : 0;
+		bool is_far;
 
 		if (rc < 0) {
 			goal_fail(g, &err);
@@ -202,9 +203,12 @@ static void choose_questions(
 				(!is_static && taken_is_next_hop(&g->s->address_turns.taken,
 						       address_at(g, a, i)))))
 			continue;
-		a->search.asked |= 1u << i;
 		/* in another address space, the node's subnet may be that of another network */
-		has_far |= !is_near || (pool && pool->address_space);
+		is_far = !is_near || (pool && pool->address_space);
+		if (is_far && config_driver(row->config)) /* it has no link that could ask */
+			continue;
+		a->search.asked |= 1u << i;
+		has_far |= is_far;
 	}
 	a->due |= has_far ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
 			  : DUE_IF(a->search.asked, STEP_ASK);

@@ -11,6 +11,7 @@ import netclaim as nc
 from adapter_node import PEER
 from annotated_pods import KEY, TAKEN, Annotated, has_limits
 from helm_chart import helm_path
+from network_status_netclaim import NetworkStatus
 from procs import BUILD, ROOT, wait_for
 from world import configure, reaches
 
@@ -34,11 +35,13 @@ def render(**values):
 
 @pytest.fixture
 def node(simulation, real_node, played, world):
-    """Has one port, and the networks vlan10 to vlan59."""
+    """Has one port, and the networks vlan10 to vlan59, of which 11 and 12 are for DPDK."""
     cluster, node = played.cluster, real_node
     if cluster.minor < 36:
         pytest.skip("limits and the annotation need Kubernetes 1.36")
     networks = [vlan(number, definitions=[f"old-{number}"]) for number in range(10, 60)]
+    for network in networks[1:3]:
+        network["parameters"] = {"driver": "vfio-pci"}
     multus = {"enabled": True}
     installed = render(networks=networks, multusAnnotation=multus)
     cluster.apply(*installed)
@@ -50,7 +53,7 @@ def node(simulation, real_node, played, world):
     via = world.node.inside(*simulation.via)
     node.start_sriov("--sysfs-root", simulation.tree.path, via=via)
     played.wait(lambda: len(node.published()) == 8)
-    annotated = Annotated(node, played, world, beside=False)
+    node.annotated = annotated = Annotated(node, played, world, beside=False)
     annotated.installed = installed
     wait_for(lambda: has_limits(annotated.admit("old-10", dry=True)), 30, "the policy")
     yield node
@@ -96,6 +99,21 @@ def test_eight_pods_of_any_networks_get_eight_vfs(node, played, simulation, worl
     cluster.wait_pending(node.namespace, "vlan30")
     shown = plugin(f"explain {node.namespace}/vlan30")
     assert "every VF of the VF pool fast" in shown and " vlan30 " in shown, shown
+
+
+def test_network_status_of_a_pod_with_two_vfs_for_dpdk(node, procs, rundir):
+    part = NetworkStatus(procs, rundir, node.cluster)
+    part.namespace = node.namespace
+    annotation = [{"name": "old-12"}, {"name": "old-11", "ips": ["10.9.0.99/24"]}]
+    pod = node.annotated.admit(annotation)
+    node.annotated.prepare(pod)
+    part.start()
+    part.wait_addresses(pod["metadata"]["name"], eth0=[], net1=["10.9.0.12"], net2=["10.9.0.99"])
+    by_address = {function.address: function.port for function in node.port.functions}
+    entries = json.loads(part.text(pod["metadata"]["name"]))[1:]
+    ports = [by_address[entry["device-info"]["pci"]["pci-address"]] for entry in entries]
+    assert [port.vlan[0] for port in ports] == [12, 11]
+    assert [port.mac.hex(":") for port in ports] == [entry["mac"] for entry in entries]
 
 
 def test_chart_and_statctl_make_the_same_classes():
