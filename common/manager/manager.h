@@ -22,6 +22,7 @@
 #include "common/manager/inventory/prepared.h"
 #include "common/manager/checks/router_watch.h"
 #include "common/manager/inventory/suspects.h"
+#include "common/netdev/links/nl_far_child.h"
 #include "common/wire/manager_type.h"
 
 /* The open descriptors and state of the common part, valid from before open() until the process
@@ -32,6 +33,7 @@ struct manager_host {
 	int netns_fd; /* that namespace */
 	int wake_fd;  /* epoll(7) for the descriptors of manager_watch(); -1: there are none */
 	struct node_net net; /* only of a manager that moves links */
+	struct far_addresses far_addresses[2]; /* for link_ask_on_host() */
 	struct prepared *prepared; /* NULL unless uses_prepared */
 	struct suspects suspects;  /* reported after each operation, woken() and discover() */
 	struct strlist appeared;   /* likewise: devices whose links have returned to the host, unless the manager moved them */

@@ -252,7 +252,7 @@ static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, vo
 	if (update_node_net(m, err) < 0 ||
 		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
 		return -1;
-	return link_ask_on_host(&m->host->nl, m->host->netns_fd, &m->host->net, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
+	return link_ask_on_host(&m->host->nl, m->host->netns_fd, &m->host->net, m->host->far_addresses, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
 }
 
 static void inspect_gids(struct manager *m, const struct link_inspection *k, struct link_findings *to)

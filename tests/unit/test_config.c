@@ -494,7 +494,7 @@ static const char network_examples[] =
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
 	" 'definitions': [['default/lan'], {}], 'mtu': [9000, {}],"
-	" 'macSpoofCheck': [true, {}],"
+	" 'macSpoofCheck': [true, {}], 'vfPool': ['fast', {'type': 'sriov', 'parent': 'pf0'}],"
 	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
 	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";
 

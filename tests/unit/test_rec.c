@@ -561,7 +561,7 @@ START_TEST(test_all_mistakes)
 		"file:7: pools[0].filter: must be a map, not a number",
 		"file:7: pools[0].devices[0]: must be a text, not a number: put it in quotes",
 		"file:7: pools[0].devices[2]: must be a text, not a number: put it in quotes",
-		"file:7: pools[1]: must be a map, not a number: it has the fields name, filter, devices, allocated, offer, whyEmpty, network, ingress, egress, antiSpoofing, macSpoofCheck, settings, whyUnavailable, freeDevices, freeAddresses",
+		"file:7: pools[1]: must be a map, not a number: it has the fields name, filter, devices, allocated, offer, whyEmpty, network, ingress, egress, antiSpoofing, macSpoofCheck, settings, whyUnavailable, freeDevices, freeAddresses, vfPool",
 		"file:7: pools[2].name: must be a text, not a map",
 		"file:7: unmatched: must be a list of texts, not a number: put it in brackets",
 	};

@@ -112,8 +112,8 @@ static bool is_empty_bridge(struct nl *host, const struct link_info *link)
 }
 
 int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
-	const char *uplink, const struct device_ask *ask, struct device_ask_result *ret,
-	struct err *err)
+	struct far_addresses *seen, const char *uplink, const struct device_ask *ask,
+	struct device_ask_result *ret, struct err *err)
 {
 	for (size_t i = 0; i < ask->addresses.n; i++) {
 		const char *address = ask->addresses.v[i];
@@ -127,8 +127,8 @@ int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *
 		if (rc < 0)
 			return err_wrap(err, "asking for %s", address);
 		if (rc == 0 && ask->reads_children.v)
-			link_ask_children(
-				host, host_netns_fd, link.ifindex, address, &ret->answers);
+			link_ask_children(host, host_netns_fd, link.ifindex, address,
+				seen ? &seen[is_ipv6(address)] : NULL, &ret->answers);
 	}
 	return 0;
 }
@@ -146,6 +146,7 @@ bool link_ask_is_possible_on_host(
 /* --- children of the node's links --------------------------------------------------------- */
 
 #define CHILD_SEARCH_MS 20 /* for one address; other pods wait meanwhile */
+#define CHILD_AGE_MS    32 /* as long as the rounds of a probe last */
 
 struct child_search {
 	uint32_t parent;
@@ -166,10 +167,12 @@ static bool on_far_holder(void *ctx, const struct link_info *child)
 }
 
 void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
-	struct strmap *answers)
+	struct far_addresses *seen, struct strmap *answers)
 {
 	struct child_search s = {(uint32_t)parent, address, answers};
 	const struct far_child_search search = {.address = ip_prefix_from(address),
+		.seen = seen,
+		.max_age_ms = CHILD_AGE_MS,
 		.max_ms = CHILD_SEARCH_MS,
 		.each = on_far_holder,
 		.ctx = &s};
@@ -273,7 +276,7 @@ int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
 		/* other ipvlans answer with this link's own MAC address, so their addresses are read from the kernel */
 		if (is_ipvlan && ask->reads_children.v)
 			link_ask_children(host, host_netns_fd, (int)link.far_lower, address,
-				&ret->answers);
+				NULL, &ret->answers);
 	}
 	return 0;
 }

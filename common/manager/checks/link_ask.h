@@ -7,20 +7,22 @@
  */
 
 #include "common/manager/node/node_net.h"
+#include "common/netdev/links/nl_far_child.h"
 #include "common/wire/api_manager.h"
 
 /* Asks by the node's link that is in each address's subnet, or else by uplink, which may be NULL.
- * *ret is zeroed. */
+ * seen is NULL, or has an element for IPv4 and one for IPv6. *ret is zeroed. */
 int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
-	const char *uplink, const struct device_ask *ask, struct device_ask_result *ret,
-	struct err *err);
+	struct far_addresses *seen, const char *uplink, const struct device_ask *ask,
+	struct device_ask_result *ret, struct err *err);
 /* Whether the node has a link with a carrier in the address's subnet. */
 bool link_ask_is_possible_on_host(
 	struct nl *host, const struct node_net *net, const char *address);
 /* The kernel does not pass a parent's ARP requests to its macvlans and ipvlans. So this looks for the address on those
- * that other programs have put into namespaces, and adds the one that has it to the answers. */
+ * that other programs have put into namespaces, and adds the one that has it to the answers. seen is as in struct
+ * far_child_search. */
 void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
-	struct strmap *answers);
+	struct far_addresses *seen, struct strmap *answers);
 /* For an ipvlan that is about to send an ARP probe, whose answer goes to the parent. Adds the answer to an earlier round, and
  * has the parent listen until the next one. */
 int link_ask_listen_on_parent(struct nl *host, const struct link_info *ipvlan,

@@ -173,11 +173,11 @@ static int ask_for_rivals(const struct link_inspection *k, const struct link_inf
 		to->is_asked_by_node.v &= strlist_has(&ask.addresses, address);
 		if (!is_first && link->far_lower && (is_ipvlan || k->request->description))
 			link_ask_children(k->host, k->host_netns_fd, (int)link->far_lower,
-				address, &to->rivals);
+				address, NULL, &to->rivals);
 	}
 	if (rc == 0)
 		rc = link_ask_on_host(
-			k->host, k->host_netns_fd, k->node, NULL, &ask, &result, err);
+			k->host, k->host_netns_fd, k->node, NULL, NULL, &ask, &result, err);
 	LIST_FOR_EACH (const struct strmap_entry, answer, &result.answers)
 		if (strcasecmp(answer->value, link->mac) != 0)
 			strmap_set(&to->rivals, answer->key, answer->value);

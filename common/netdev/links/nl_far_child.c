@@ -5,6 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
 
+#include "common/base/hash.h"
 #include "common/netdev/netlink/nl_internal.h"
 #include "common/netdev/links/nl_netns.h"
 
@@ -22,8 +23,25 @@ static int on_netns(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
+static size_t bit_of(const struct far_addresses *seen, const struct ip_prefix *address)
+{
+	const size_t len = ip_prefix_family(address) == AF_INET ? 4 : sizeof(address->bytes);
+
+	return hash_bytes(address->bytes, len) % (8 * sizeof(seen->bits));
+}
+
+static bool is_known_to_be_absent(const struct far_child_search *search)
+{
+	const struct far_addresses *seen = search->seen;
+	const size_t bit = seen ? bit_of(seen, &search->address) : 0;
+
+	return seen && seen->read_ms && now_ms() - seen->read_ms <= search->max_age_ms &&
+	       !(seen->bits[bit / 8] >> bit % 8 & 1);
+}
+
 struct holder_search {
 	const struct ip_prefix *address;
+	struct far_addresses *seen;
 	int ifindex;
 };
 
@@ -33,17 +51,24 @@ static int on_far_address(struct nl_msg *msg, void *ctx)
 	struct link_address a;
 	const int ifindex = nl_address_read(nlmsg_hdr(msg), &a);
 
+	if (ifindex && s->seen) {
+		const size_t bit = bit_of(s->seen, &a.local);
+
+		s->seen->bits[bit / 8] |= (uint8_t)(1u << bit % 8);
+	}
 	if (ifindex && !a.is_duplicate && ip_address_equal(&a.local, s->address))
 		s->ifindex = ifindex;
 	return NL_OK;
 }
 
 /* A list of addresses is much shorter than one of links. */
-static void list_holder(struct nl *nl, const struct ip_prefix *address, struct link_list *ret)
+static void list_holder(
+	struct nl *nl, const struct far_child_search *search, struct link_list *ret)
 {
+	const struct ip_prefix *address = &search->address;
 	const struct ifaddrmsg body = {.ifa_family = (uint8_t)ip_prefix_family(address)};
 	struct nl_msg *msg = nl_request(RTM_GETADDR, NLM_F_DUMP, &body, sizeof(body));
-	struct holder_search s = {.address = address};
+	struct holder_search s = {.address = address, .seen = search->seen};
 	struct err ignored;
 
 	nl_put_netns(nl, msg, IFA_TARGET_NETNSID);
@@ -63,7 +88,7 @@ static bool search_netns(struct nl *host, int host_netns_fd, int netns_id, int *
 
 	nl_look_into(host, netns_id);
 	if (search->address.bits)
-		list_holder(host, &search->address, &links);
+		list_holder(host, search, &links);
 	else
 		(void)nl_link_list_kind(host, search->kind, &links, &ignored);
 	nl_look_back(host);
@@ -79,16 +104,23 @@ static bool search_netns(struct nl *host, int host_netns_fd, int netns_id, int *
 int nl_far_child_search(struct nl *host, int host_netns_fd,
 	const struct far_child_search *search, struct err *err)
 {
-	const uint64_t end_ms = search->max_ms ? now_ms() + search->max_ms : UINT64_MAX;
+	const uint64_t begun_ms = now_ms();
+	const uint64_t end_ms = search->max_ms ? begun_ms + search->max_ms : UINT64_MAX;
 	const struct rtgenmsg body = {0};
 	cleanup_netns_ids struct netns_ids ids = {0};
 	int host_id = NETNS_NO_ID;
 
+	if (is_known_to_be_absent(search))
+		return 0;
+	if (search->seen)
+		*search->seen = (struct far_addresses){0};
 	if (nl_collect(host, nl_request(RTM_GETNSID, NLM_F_DUMP, &body, sizeof(body)), on_netns,
 		    &ids, &ids.n, sizeof(ids.n), err) < 0)
 		return err_wrap(err, "listing network namespaces");
 	for (size_t i = 0; i < ids.n && now_ms() < end_ms; i++)
 		if (search_netns(host, host_netns_fd, ids.v[i], &host_id, search))
-			break;
+			return 0;
+	if (search->seen)
+		search->seen->read_ms = begun_ms;
 	return 0;
 }
