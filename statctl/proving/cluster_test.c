@@ -20,6 +20,7 @@ struct cluster_test {
 	json_t *nodes; /* name -> {"addresses", "rank"}, of those that are Ready; a sample has the lowest ranks */
 	json_t *networks; /* name -> {"sample": [node, ...], "lacking": groups of the nodes that do not offer it, "lost": groups of the nodes that offered it until the configuration changed} */
 	json_t *drivers;  /* node -> its driverName */
+	json_t *vf_pools; /* network -> {its vfPool on some node: true} */
 	json_t *rows;
 };
 
@@ -73,6 +74,20 @@ static void add_to_sample(const struct cluster_test *t, json_t *sample, const ch
 	(void)json_array_remove(sample, t->choice->sample);
 }
 
+static void note_vf_pools(struct cluster_test *t, const json_t *config)
+{
+	JSON_FOR_EACH (network, json_at(config, "spec", "networks")) {
+		const char *name = text_at(network, "name"), *pool = text_at(network, "vfPool");
+
+		if (!*pool)
+			continue;
+		if (!json_object_get(t->vf_pools, name))
+			(void)json_object_set_new(t->vf_pools, name, json_object());
+		(void)json_object_set_new(
+			json_object_get(t->vf_pools, name), pool, json_true());
+	}
+}
+
 static void offer_node(void *ctx, const json_t *config)
 {
 	struct cluster_test *t = ctx;
@@ -83,6 +98,7 @@ static void offer_node(void *ctx, const json_t *config)
 
 	if (!json_object_get(t->nodes, node) || has_unconfirmed_withdrawal(config))
 		return;
+	note_vf_pools(t, config);
 	(void)json_object_set_new(
 		json_object_get(t->nodes, node), "rank", json_integer(choose_rank(t, node)));
 	(void)json_object_set_new(
@@ -308,6 +324,17 @@ static void run_wave(const struct cluster_test *t, struct wave *w)
 	*w = (struct wave){0};
 }
 
+/* Such networks take turns, so that the test holds one VF of a node at a time. */
+static bool shares_vfs_with_wave(
+	const struct cluster_test *t, const struct wave *w, const char *network)
+{
+	JSON_FOR_EACH_MEMBER (pool, unused, json_object_get(t->vf_pools, network))
+		for (size_t i = 0; i < w->networks.n; i++)
+			if (json_at(t->vf_pools, w->networks.v[i], pool))
+				return true;
+	return false;
+}
+
 static void run_waves(const struct cluster_test *t)
 {
 	struct wave wave = {0};
@@ -317,7 +344,8 @@ static void run_waves(const struct cluster_test *t)
 
 		if (!test_choice_has(t->choice, network))
 			continue;
-		if (wave.n_planned + json_array_size(sample) > MAX_OWN_PODS)
+		if (wave.n_planned + json_array_size(sample) > MAX_OWN_PODS ||
+			shares_vfs_with_wave(t, &wave, network))
 			run_wave(t, &wave);
 		wave.n_planned += json_array_size(sample);
 		strlist_add(&wave.networks, network);
@@ -335,8 +363,9 @@ JSON_MASK(tested_node_mask, {"metadata", &name_mask}, {"status", &tested_status_
 JSON_MASK(tested_manager_mask, {"manager", NULL});
 JSON_MASK(tested_metadata_mask, {"name", NULL}, {"generation", NULL},
 	{"managedFields", &tested_manager_mask});
+JSON_MASK(tested_network_mask, {"name", NULL}, {"vfPool", NULL});
 JSON_MASK(tested_spec_mask, {"driverName", NULL}, {"pools", &name_mask},
-	{"addressPools", &name_mask}, {"networks", &name_mask});
+	{"addressPools", &name_mask}, {"networks", &tested_network_mask});
 JSON_MASK(tested_config_mask, {"metadata", &tested_metadata_mask}, {"spec", &tested_spec_mask},
 	{"status", &tested_status_mask});
 JSON_MASK(tested_group_mask, {"spec", NULL}, {"status", &tested_status_mask});
@@ -366,6 +395,7 @@ static int read_networks(struct cluster_test *t, struct err *err)
 json_t *cluster_test(const struct test_choice *choice, struct err *err)
 {
 	json_auto_t *nodes = json_object(), *networks = json_object(), *drivers = json_object();
+	json_auto_t *vf_pools = json_object();
 	struct cluster_test t = {
 		.choice = choice,
 		.lists =
@@ -384,6 +414,7 @@ json_t *cluster_test(const struct test_choice *choice, struct err *err)
 		.nodes = nodes,
 		.networks = networks,
 		.drivers = drivers,
+		.vf_pools = vf_pools,
 	};
 
 	if (read_networks(&t, err) == 0) {

@@ -2,6 +2,7 @@
 """Networks with a vfPool from the chart's values: the real scheduler, operator and daemons."""
 
 import json
+import re
 import subprocess
 
 import pytest
@@ -12,6 +13,7 @@ from adapter_node import PEER
 from annotated_pods import KEY, TAKEN, Annotated, has_limits
 from helm_chart import helm_path
 from network_status_netclaim import NetworkStatus
+from plugin_desk import REAL_STATCTL, Desk
 from procs import BUILD, ROOT, wait_for
 from world import configure, reaches
 
@@ -143,3 +145,16 @@ def test_networks_of_one_vf_pool_need_the_same_nodes(played):
     played.wait_status("network vlan21 has the same vfPool on other nodes")
     played.configure(*by_rack)
     played.wait(lambda: len(played["a"].networks()) == 2)
+
+
+def test_networks_of_one_vf_pool_are_tested_in_turns(played, cluster, tmp_path):
+    """Otherwise the test's pods would take all VFs, and most of them would not start."""
+    played.join("worker", links=("eth0", "port0"))
+    played.configure(vlan(20), {"name": "lan"}, vlan(21), vlan(22, vfPool="b", parent="eth0"))
+    played.operator.start("operatord")
+    played.wait_status("Complete")
+    desk, namespace = Desk(cluster, tmp_path, REAL_STATCTL), cluster.make_namespace()
+    desk.add_daemon_pod(namespace)
+    done = desk.run("test", NETCLAIM_NAMESPACE=namespace)
+    turns = re.findall(r"testing (.*) on 1 node", done.stdout + done.stderr)
+    assert turns == ["vlan20, lan", "vlan21, vlan22"], done.stdout + done.stderr

@@ -2,6 +2,7 @@
 """Networks that share the VFs of a port (vfPool), and parents with a PCI address or a range."""
 
 import json
+import shutil
 import subprocess
 
 import pytest
@@ -12,8 +13,10 @@ import netclaim as nc
 from adapter_node import PEER
 from lan_node import addresses_of
 from node_builder import Use
+from planning_node import PlanningNode
 from procs import BUILD, wait_for
 from world import reaches
+from world_node import PORT
 
 needs_root = pytest.mark.needs_root
 SHARING = {"type": "sriov", "parent": "port0", "vfPool": "fast"}
@@ -125,6 +128,42 @@ def test_networks_begin_to_share_under_a_running_pod(adapter_node):
         assert reaches(running.pod, PEER) and not node.rows()[0].get("Problems")
     with use(node, second, "vlan20") as later:
         assert reaches(later.pod, PEER)
+
+
+@needs_root
+def test_pod_keeps_its_network_over_a_boot(adapter_node):
+    """The first network of the VF pool is another one."""
+    node = adapter_node
+    (function,) = node.simulation.add("ice", "port0", 1).functions
+    start(node, vlan(20), vlan(21))
+    node.put_peer(21)
+    with use(node, function, "vlan21") as pod:
+        pod.detach()
+        node.wait_status_written()
+        for name in node.daemons:
+            node.kill(name)
+        shutil.rmtree(node.state_dir)
+        node.restart(*node.daemons)
+        node.hook.call("pod.sync", {"pods": []})
+        pod.prepare()
+        pod.attach()
+        assert addresses_of(pod.pod) == ["10.9.0.21"] and reaches(pod.pod, PEER)
+
+
+@needs_root
+def test_commands_of_a_host(procs, rundir, world):
+    node = PlanningNode(procs, rundir, world)
+    untagged = {"type": "sriov", "parent": PORT, "vfPool": "fast", "subnet": "10.8.0.0/24"}
+    networks = [untagged | {"name": f"n{n}", "range": f"10.8.0.{n}0-{n}9"} for n in (2, 3, 4)]
+    node.start(*networks)
+    shown = node.on_host(
+        "netclaim-run", "--statd-user", nc.STATD_USER, "--network", "n3", "--", "ip", "address"
+    )
+    assert "inet 10.8.0.30/24" in shown.stdout, shown.stderr
+    rows = json.loads(node.on_host("statctl", "test", "-o", "json").stdout)["tests"]
+    assert ["10.8.0.2" in str(rows[0]), "10.8.0.4" in str(rows[2])] == [True, True], rows
+    done = node.plan(*networks, networks[0] | {"name": "n5", "range": "10.8.0.50-59"})
+    assert done.returncode == 0 and "n5" in done.stdout, done.stdout + done.stderr
 
 
 @needs_root
