@@ -186,10 +186,8 @@ static struct packed *alternatives_of(const struct function *f)
 	const bool is_adapter = pci_is_physical(&f->vf);
 	json_t *alternatives = json_object();
 
-	if (f->pf) {
+	if (f->pf)
 		put_names(alternatives, "pfName", &f->pf->altnames, f->pf->mac);
-		(void)json_array_append_new(json_object_get(alternatives, "pfName"), json_string(f->pf->addr));
-	}
 	if (f->was.link)
 		put_names(alternatives, "kernelIfName", &f->was.link->altnames, is_adapter ? f->was.link->mac : NULL);
 	else if (f->link)

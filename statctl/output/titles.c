@@ -13,9 +13,10 @@ struct title pool_status_title_by_name(const struct pools_result *pools, const c
 
 	if (found)
 		return pool_status_title(found);
-	if (name && LIST_FIND(&pools->pools, vf_pool, name))
-		return title_of_vf_pool(name);
-	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
+	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools) {
+		if (name && str_equal(pool->vf_pool, name))
+			return title_of_vf_pool(name);
 		are_networks &= pool->is_network.v;
+	}
 	return title_of_pool(name, are_networks);
 }

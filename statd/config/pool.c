@@ -389,6 +389,18 @@ static bool has_alternative(const struct strlist *list, int field, const struct 
 	return found;
 }
 
+/* Whether an entry of pfNames has the PCI address of the device's PF. */
+static bool has_pf_address(const struct strlist *list, const struct device *device)
+{
+	for (size_t i = 0; i < list->n; i++) {
+		cleanup_free char *address = pattern_is_pci(list->v[i]) ? attribute_text(device, "pfPCIAddr") : NULL;
+
+		if (address && list_has(&(struct strlist){.v = &list->v[i], .n = 1}, FILTER_PF_NAMES, address, device))
+			return true;
+	}
+	return false;
+}
+
 static bool has_manager(const struct strlist *names, const struct manager_type *manager)
 {
 	for (size_t i = 0; i < names->n; i++)
@@ -410,7 +422,8 @@ static bool field_takes(const struct pool_filter *filter, int field,
 	if (manager->filter[field] == FILTER_NEVER)
 		return false;
 	text = attribute_text(device, attributes[field]);
-	return list_has(list, field, text, device) || has_alternative(list, field, device);
+	return list_has(list, field, text, device) || has_alternative(list, field, device) ||
+	       (field == FILTER_PF_NAMES && has_pf_address(list, device));
 }
 
 /* The first field that does not take the device; FILTER_MAX if all do. */

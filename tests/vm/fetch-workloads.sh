@@ -1,7 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 # fetch-workloads.sh: unpacks the applications of Debian 13 that the tests run in pods into $cache/workloads: dpdk-testpmd, the
-# examples of libibverbs and librdmacm, and rdma(8). Installs nothing. Ends with 77 if they cannot be had.
+# examples of libibverbs and librdmacm, and rdma(8). udev, for the node, goes into a tree of its own below it.
+# Installs nothing. Ends with 77 if they cannot be had.
 # shellcheck disable=SC2154 # debian.sh sets cache
 set -euo pipefail
 # shellcheck source=../debian.sh
@@ -11,11 +12,15 @@ tree=$cache/workloads
 mkdir -p "$cache"
 exec {lock}>"$tree.lock"
 flock "$lock"
-[ ! -e "$tree/usr/bin/rping" ] || exit 0
-say "fetching DPDK and rdma-core ..."
+[ ! -e "$tree/udev" ] || exit 0
+say "fetching DPDK, rdma-core and udev ..."
 apt_open trixie trixie || cannot "the package lists of Debian 13 cannot be had"
+rm -rf "$tree.udev"
+unpack_with_dependencies "$tree.udev" udev || cannot "udev cannot be had"
 if [ -e "$tree" ]; then # of an older version of this script; tests may be using it
-	unpack_packages "$tree" librdmacm1t64 rdmacm-utils || cannot "rping cannot be had"
+	[ -e "$tree/usr/bin/rping" ] ||
+		unpack_packages "$tree" librdmacm1t64 rdmacm-utils || cannot "rping cannot be had"
+	mv "$tree.udev" "$tree/udev"
 	exit 0
 fi
 rm -rf "$tree.new"
@@ -30,4 +35,5 @@ mv "$tree.new/dev/usr/bin/dpdk-testpmd" "$tree.new/usr/bin"
 rm -r "$tree.new/dev"
 sed -i '/^driver rxe$/!d' "$tree.new"/etc/libibverbs.d/*.driver
 find "$tree.new/etc/libibverbs.d" -empty -delete
+mv "$tree.udev" "$tree.new/udev"
 mv "$tree.new" "$tree"

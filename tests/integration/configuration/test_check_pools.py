@@ -46,15 +46,15 @@ CERTAIN = {
     "no-count": ("macvlan", [("          count: 8\n", "")], "count", 0),
     "manager-that-is-off": ("macvlan", [("- macvlan", "- sr-iov")], "sr-iov", 0),
     "vf-of-a-macvlan": ("macvlan", [beside(NAME, "vf: {trust: true}")], "vf: is for VFs", 1),
-    "address-in-a-vfio-network": (
+    "mtu-in-a-vfio-network": (
         "dpdk",
-        [beside("vlan: 42", "ipv4Addr: 10.0.0.2/24")],
-        "and with interface.addresses the claim is for",
+        [beside("vlan: 42", "interface: {mtu: 1400}")],
+        "and with interface.mtu the claim is for",
         1,
     ),
-    "address-in-a-vfio-pool": (
+    "mtu-in-a-vfio-pool": (
         "dpdk",
-        [*DPDK_AS_POOL, beside("vlan: 42", "ipv4Addr: 10.0.0.2/24")],
+        [*DPDK_AS_POOL, beside("vlan: 42", "interface: {mtu: 1400}")],
         "without an interface",
         1,
     ),

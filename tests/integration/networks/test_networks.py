@@ -329,7 +329,7 @@ def test_recipes_of_the_manual_and_their_expansions_are_the_same():
         assert check(block, "--strict").returncode == 0
         if "nodeSelector" in block:  # it has no long form
             continue
-        long_form, device_class = expanded(config_of(*yaml.safe_load(block)["networks"]))
+        long_form, device_class, *_ = expanded(config_of(*yaml.safe_load(block)["networks"]))
         assert "networks" not in long_form["spec"] and expanded(long_form) == [long_form]
         assert device_class["spec"]["extendedResourceName"].startswith(f"{nc.DRIVER}/")
 

@@ -2,6 +2,7 @@
 """Networks that share the VFs of a port (vfPool), and parents with a PCI address or a range."""
 
 import json
+import re
 import shutil
 import subprocess
 
@@ -80,6 +81,7 @@ def test_any_vf_gets_the_vlan_address_and_filter_of_its_network(adapter_node):
         pools = {p["name"]: p for p in json.loads(node.statctl("pools", "-o", "json"))["pools"]}
         assert {(len(p["devices"]), p["freeDevices"]) for p in pools.values()} == {(8, 5)}
         assert [pools[name]["allocated"] for name in ("vlan20", "vlan22")] == [[first.device], []]
+        assert re.search(r"VF pool:? +fast", node.statctl("explain", fourth.device))
         assert not any("whyUnavailable" in pool for pool in pools.values())
     with use(node, second, "vlan20") as later:
         assert second.port.vlan[0] == 20 and reaches(later.pod, PEER)
