@@ -135,7 +135,7 @@ static int check_what_is_kept(
 	why = row_removed_network(&s->config, &s->tables, row);
 	if (why)
 		return err_set(err, ERR_INVALID,
-			"%s. The pod keeps its interface, but cannot start again after a reboot.",
+			"%s. The pod keeps its interface, but cannot start again after a reboot",
 			why);
 	why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
 	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */

@@ -43,15 +43,16 @@ static bool is_in_ended_sandbox(const struct statd *s, const struct alloc_row *r
 	return sandbox && sandbox->has_ended;
 }
 
-/* After a restart the daemons connect in any order. A free that begins without those of DHCP
- * cannot give its lease back, so it waits for them for some seconds. */
+/* After a restart the daemons connect in any order. A free that begins without those of DHCP, or without
+ * its manager, cannot give its lease back, so it waits for them for some seconds. */
 static bool waits_for_dhcp(const struct goal *g, const struct alloc_row *row)
 {
 	const struct peers *peers = &g->s->peers;
 
 	return row->leased && g->retry.attempts < DHCP_PAUSES &&
 	       !(peer_conn(peers, PEER_NETNSD) && peer_conn(peers, PEER_NETNSD_DHCP) &&
-		       peer_conn(peers, PEER_IPAM_DHCP));
+		       peer_conn(peers, PEER_IPAM_DHCP) &&
+		       peer_conn(peers, peer_role_of_manager(row->manager)));
 }
 
 /* The files of a command that netclaim-run has started are its own affair. */

@@ -118,7 +118,8 @@ def test_lease_of_a_pod_whose_network_is_deleted(cluster, upgrade):
         create_pod(cluster, "sensor", "iot")
         lan_pods.wait_running(cluster, "sensor")
         set_networks()
-        wait_plugin(cluster, "pods", "LeaseLost: its DHCP lease is not renewed")
+        wait_plugin(cluster, "pods", "a reboot; its DHCP lease is not renewed")
+        assert "LeaseLost: " in plugin(cluster, "pods")
     finally:
         server.kill()
 

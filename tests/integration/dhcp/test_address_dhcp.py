@@ -15,6 +15,7 @@ import netclaim as nc
 from dhcpd import Dhcpd
 from netclaim import opaque, result
 from nsfd import Netns
+from node_builder import WORKING
 from procs import wait_for
 from world import Pod
 
@@ -330,6 +331,23 @@ def test_interrupted_free_waits_for_the_daemons_of_its_lease(node, server):
     node.manager = LinkManager(node, node.host)
     node.wait_ready()
     node.netnsd.resume()
+    wait_for(lambda: node.rows() == [] and server.given() == {}, what="the address's return")
+
+
+def test_interrupted_free_waits_for_the_manager(node, server):
+    """After the restart the manager is the last that connects."""
+    server.start()
+    node.prepare()
+    node.netnsd_dhcp.suspend()
+    node.hook.send_call("claim.unprepare", node.claim.ref)
+    wait_for(lambda: node.rows()[0]["State"] == "releasing", what="the begin of the free")
+    node.statd.kill()
+    node.manager.end()
+    node.netnsd_dhcp.resume()
+    node.statd = node.start_statd()
+    for name in "netnsd", "netnsd-dhcp", "ipam-dhcp":
+        node.wait_peer(name, WORKING[name])
+    node.manager = LinkManager(node, node.host)
     wait_for(lambda: node.rows() == [] and server.given() == {}, what="the address's return")
 
 
