@@ -57,6 +57,24 @@ _memlockLimit_ of its devices' pools. This needs a runtime with NRI 0.4 or later
 completes the container's _PCIDEVICE_ variables, see *netclaim*(5). It changes nothing else in a
 container.
 
+## CPUs on another NUMA node
+
+When the runtime creates a container that has devices and exclusive CPUs, nrihookd reports the
+NUMA nodes of these CPUs to statd. If one of the container's devices is on none of these nodes,
+statd logs a warning, and the pod gets the Event _RemoteCPUs_. The container starts either way,
+and does not wait for the comparison.
+
+A container's devices are those of the claims and limits that the container itself names. Its
+CPUs are exclusive in two cases:
+
+- The pod has the QoS class Guaranteed, and the container's cpuset has exactly as many CPUs as
+  the container requests. The kubelet's CPU manager policy _static_ gives such a cpuset.
+- The container has a claim of dra-driver-cpu.
+
+There is no Event for a device without the attribute _numaNode_, or for a container that is
+created while statd or nrihookd is down. nrihookd reads the CPUs of the NUMA nodes when it
+starts, so there is also none for a CPU that is added later.
+
 ## While statd is down
 
 Pods without a claim do not wait for statd. Before the kubelet may start a pod that has a claim,
@@ -156,6 +174,9 @@ The second pod that uses a claim
 	open namespaces in any other directory. Use this option if the runtime does not use _/run/netns_, or if
 	nrihookd's container has the runtime's directory mounted at another path. That mount needs
 	HostToContainer propagation.
+
+*--sysfs-root*=_DIR_
+	The sysfs from which the CPUs of the NUMA nodes are read. The default is _/sys_.
 
 *--on-attach-failure*=_ACTION_
 	What becomes of a pod whose devices cannot be attached: refuse or log. The default is _refuse_.

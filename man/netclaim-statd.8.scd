@@ -380,6 +380,10 @@ _PrepareWaiting_ (Normal)
 	A prepare takes more than 2 seconds. The claim and its pod get the Event, which says what statd is
 	waiting for.
 
+_RemoteCPUs_ (Warning)
+	A container's exclusive CPUs are all on other NUMA nodes than one of its devices. The container runs,
+	and its packets cross between the nodes.
+
 _RouterSilent_ (Warning)
 	The network's router answers the node, but not the pod.
 

@@ -47,7 +47,8 @@ static char *take_word(const char **at, int (*check)(const char *text, struct er
 	return check(word, &ignored) == 0 ? take_ptr(word) : NULL;
 }
 
-static char *claim_of_file(const char *kubelet_dir, const char *driver, const char *source, const char *name)
+/* "<claim>/<request>" if the source is the file of this name of a request. The caller's. */
+static char *request_of_file(const char *kubelet_dir, const char *driver, const char *source, const char *name)
 {
 	cleanup_free char *claim = NULL, *request = NULL;
 	const char *at = source;
@@ -59,20 +60,23 @@ static char *claim_of_file(const char *kubelet_dir, const char *driver, const ch
 	request = take_word(&at, check_dns_label);
 	if (!claim || !request || !take_path(&at, name) || *at)
 		return NULL;
-	return take_ptr(claim);
+	return xasprintf("%s/%s", claim, request);
 }
 
 char *claims_of_mount(const char *kubelet_dir, const char *driver, const char *source)
 {
-	return claim_of_file(kubelet_dir, driver, source, CLAIM_FILES_NAME);
+	char *request = request_of_file(kubelet_dir, driver, source, CLAIM_FILES_NAME);
+
+	if (request)
+		request[strcspn(request, "/")] = '\0';
+	return request;
 }
 
-bool claims_is_file(const char *kubelet_dir, const char *driver, const char *source)
+char *claims_request_of_mount(const char *kubelet_dir, const char *driver, const char *source)
 {
-	cleanup_free char *attached = claims_of_mount(kubelet_dir, driver, source);
-	cleanup_free char *other = claim_of_file(kubelet_dir, driver, source, CLAIM_FILES_UNATTACHED_NAME);
+	char *attached = request_of_file(kubelet_dir, driver, source, CLAIM_FILES_NAME);
 
-	return attached || other;
+	return attached ? attached : request_of_file(kubelet_dir, driver, source, CLAIM_FILES_UNATTACHED_NAME);
 }
 
 /* --- lists -------------------------------------------------------------------------------- */

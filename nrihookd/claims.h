@@ -19,8 +19,8 @@
 /* The claim whose metadata a mount of this source is, by the directory of its files; NULL: it is
  * another mount. kubelet_dir is absolute. The caller's. */
 char *claims_of_mount(const char *kubelet_dir, const char *driver, const char *source);
-/* Whether it is the metadata file of a claim, also of one that netclaim does not attach. */
-bool claims_is_file(const char *kubelet_dir, const char *driver, const char *source);
+/* The same as "<claim>/<request>", also for a claim that netclaim does not attach. */
+char *claims_request_of_mount(const char *kubelet_dir, const char *driver, const char *source);
 /* Adds those that are not in it, as long as there are not too many. */
 void claims_add(struct strlist *to, const struct strlist *claims);
 /* For messages: "claim default/c1", "claims default/c1, default/c2"; the caller's. */

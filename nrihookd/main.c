@@ -18,6 +18,8 @@ static const struct cli_option cli_options[] = {
 		"two digits that determine the order in which the runtime calls its plugins")},
 	{CLI_OPTION(struct nrihookd_options, netns_dir, "netns-dir", CLI_PATH, "DIR",
 		"the runtime's directory of network namespaces, if not /run/netns")},
+	{CLI_OPTION(struct nrihookd_options, sysfs_root, "sysfs-root", CLI_PATH, "DIR",
+		"the sysfs from which the CPUs of the NUMA nodes are read")},
 	{CLI_OPTION(struct nrihookd_options, on_attach_failure, "on-attach-failure", CLI_TEXT,
 		"ACTION", "what becomes of a pod whose devices cannot be attached"),
 		.choices = "refuse|log"},
@@ -54,6 +56,7 @@ int main(int argc, char **argv)
 		.kubelet_dir = "/var/lib/kubelet",
 		.nri_socket = RUNTIME_SOCKET,
 		.nri_index = "00",
+		.sysfs_root = "/sys",
 		.on_attach_failure = "refuse",
 		.sandboxed_handlers = "runsc*,gvisor*,kata*",
 	};

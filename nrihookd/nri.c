@@ -426,7 +426,7 @@ static int serve_synchronize(struct nri *n, const struct call *call, struct err 
 }
 
 static void report_event(struct nri *n, enum nri_event event, const nri_pb_pod_sandbox_t *sandbox,
-	struct strlist claims, const struct call *call)
+	struct strlist claims, const struct nri_container *container, const struct call *call)
 {
 	struct nri_pod pod = pod_of(sandbox);
 
@@ -436,6 +436,7 @@ static void report_event(struct nri *n, enum nri_event event, const nri_pb_pod_s
 	}
 	n->pending++;
 	pod.claims = claims;
+	pod.container = container;
 	n->ops->pod_event(n->ctx, event, &pod, (uint64_t)n->connection << 32 | call->stream, call->timeout_ms);
 }
 
@@ -448,7 +449,7 @@ static int serve_state_change(struct nri *n, const struct call *call, struct err
 	if (decode(call, NRI_PB_STATE_CHANGE_EVENT_FIELDS, &request, err) < 0)
 		return -1;
 	if (request.event >= NRI_PB_EVENT_RUN_POD_SANDBOX && request.event <= NRI_PB_EVENT_REMOVE_POD_SANDBOX)
-		report_event(n, (enum nri_event)request.event, &request.pod, no_claims, call);
+		report_event(n, (enum nri_event)request.event, &request.pod, no_claims, NULL, call);
 	else
 		reply_result(n, call->stream, NULL, NULL); /* to an event that was not asked for */
 	pb_release(NRI_PB_STATE_CHANGE_EVENT_FIELDS, &request);
@@ -463,7 +464,7 @@ static int serve_pod(struct nri *n, const struct call *call, struct err *err)
 
 	if (decode(call, NRI_PB_POD_SANDBOX_REQUEST_FIELDS, &request, err) < 0)
 		return -1;
-	report_event(n, call->event, &request.pod, no_claims, call);
+	report_event(n, call->event, &request.pod, no_claims, NULL, call);
 	pb_release(NRI_PB_POD_SANDBOX_REQUEST_FIELDS, &request);
 	return 0;
 }
@@ -472,6 +473,7 @@ static int serve_pod(struct nri *n, const struct call *call, struct err *err)
 struct container {
 	const struct nri *nri;
 	struct strlist claims;
+	struct nri_container reported;
 	struct adjust adjust;
 	struct annotations annotations;
 };
@@ -488,6 +490,7 @@ static bool see_variable(pb_istream_t *stream, const pb_field_t *field UNUSED, v
 		return false;
 	variable[len] = '\0';
 	adjust_see_variable(&c->adjust, variable);
+	cpus_see_variable(&c->reported.cpus, variable);
 	return true;
 }
 
@@ -503,12 +506,15 @@ static bool see_limit(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 	return true;
 }
 
-static void see_memlock(struct container *c, const nri_pb_mount_t *mount)
+static void see_request(struct container *c, const nri_pb_mount_t *mount)
 {
-	const uint64_t bytes = adjust_memlock_of_mount(text_or_empty(mount->destination));
+	cleanup_free char *request = c->nri->ops->request_of(c->nri->ctx, text_or_empty(mount->source));
 
-	if (bytes > c->adjust.memlock && c->nri->ops->is_claim_file(c->nri->ctx, text_or_empty(mount->source)))
-		c->adjust.memlock = bytes;
+	if (!request)
+		return;
+	c->adjust.memlock = MAX(c->adjust.memlock, adjust_memlock_of_mount(text_or_empty(mount->destination)));
+	if (c->reported.requests.n < CLAIMS_MAX)
+		strlist_add_once(&c->reported.requests, request);
 }
 
 static void keep_result(struct nri *n, uint32_t stream, const struct adjust *adjust)
@@ -533,7 +539,7 @@ static bool add_mount(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 	if (!pb_decode(stream, NRI_PB_MOUNT_FIELDS, &mount))
 		return false;
 	claim = c->nri->ops->claim_of(c->nri->ctx, text_or_empty(mount.source));
-	see_memlock(c, &mount);
+	see_request(c, &mount);
 	limit_check_mount(&c->annotations.limits, text_or_empty(mount.source));
 	pb_release(NRI_PB_MOUNT_FIELDS, &mount);
 	if (!claim || strlist_has(&c->claims, claim))
@@ -542,6 +548,17 @@ static bool add_mount(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 		PB_RETURN_ERROR(stream, "a container with too many claims");
 	strlist_add(&c->claims, claim);
 	return true;
+}
+
+/* *to borrows from the request. */
+static void complete_container(struct nri_container *to, const nri_pb_create_container_request_t *request)
+{
+	const nri_pb_linux_cpu_t *cpu = &request->container.linux.resources.cpu;
+
+	to->name = text_or_empty(request->container.name);
+	to->cpus.cpuset = text_or_empty(cpu->cpus);
+	to->cpus.shares = cpu->shares.value;
+	to->cpus.cgroup_parent = text_or_empty(request->pod.linux.cgroup_parent);
 }
 
 static int serve_container(struct nri *n, const struct call *call, struct err *err)
@@ -558,11 +575,14 @@ static int serve_container(struct nri *n, const struct call *call, struct err *e
 		r = limit_check_result(&container.annotations.limits, text_or_empty(request.container.name), err);
 	if (r == 0) {
 		keep_result(n, call->stream, &container.adjust);
-		report_event(n, call->event, &request.pod, container.claims, call);
+		complete_container(&container.reported, &request);
+		report_event(n, call->event, &request.pod, container.claims, &container.reported, call);
 	}
 	pb_release(NRI_PB_CREATE_CONTAINER_REQUEST_FIELDS, &request);
 	annotations_fini(&container.annotations);
 	strlist_fini(&container.claims);
+	strlist_fini(&container.reported.requests);
+	strlist_fini(&container.reported.cpus.claimed);
 	adjust_fini(&container.adjust);
 	return r;
 }

@@ -17,6 +17,7 @@
 
 #include "common/base/err.h"
 #include "common/base/util.h"
+#include "nrihookd/cpus.h"
 #include "nrihookd/mux.h"
 #include "nrihookd/ttrpc.h"
 
@@ -26,6 +27,13 @@ enum nri_event {
 	NRI_STOP = 2,
 	NRI_REMOVE = 3,
 	NRI_CREATE = 4, /* a container of the pod is about to be created */
+};
+
+/* A container that is about to be created, unchecked. */
+struct nri_container {
+	const char *name;
+	struct strlist requests; /* what request_of() returned for its mounts, each once; at most CLAIMS_MAX */
+	struct container_cpus cpus;
 };
 
 /* A pod sandbox as the runtime reports it, unchecked; texts are never NULL but for netns_path. */
@@ -41,6 +49,7 @@ struct nri_pod {
 	/* NRI_CREATE: what claim_of() returned for the container's mounts, each once. A container
 	 * with more than CLAIMS_MAX is refused. */
 	struct strlist claims;
+	const struct nri_container *container; /* NULL except for NRI_CREATE */
 };
 
 /* What the runtime calls. All arguments are borrowed for the call. */
@@ -54,8 +63,8 @@ struct nri_ops {
 	/* The claim that a container with a mount of this source was given; NULL: it shows none.
 	 * The caller's. Called for each mount, before NRI_CREATE. */
 	char *(*claim_of)(void *ctx, const char *source);
-	/* Whether a source is a file of any claim. Called for a mount that asks for a limit. */
-	bool (*is_claim_file)(void *ctx, const char *source);
+	/* The same for the request of any claim, also of one that netclaim does not attach. */
+	char *(*request_of)(void *ctx, const char *source);
 	/* To be answered by nri_reply(ticket), from inside here or later. After budget_ms the runtime
 	 * closes the connection and goes on without an answer. */
 	void (*pod_event)(void *ctx, enum nri_event event, const struct nri_pod *pod,

@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "common/base/util.h"
+#include "common/record/check.h"
 #include "common/record/multus_keys.h"
 #include "nrihookd/claims.h"
 #include "nrihookd/connector.h"
@@ -176,11 +177,11 @@ static void on_list_end(void *ctx)
 
 /* --- the runtime's events ----------------------------------------------------------------- */
 
-static bool on_is_claim_file(void *ctx, const char *source)
+static char *on_request_of(void *ctx, const char *source)
 {
 	const struct nrihookd *d = ctx;
 
-	return claims_is_file(d->options->kubelet_dir, d->driver_name, source);
+	return claims_request_of_mount(d->options->kubelet_dir, d->driver_name, source);
 }
 
 static char *on_claim_of(void *ctx, const char *source)
@@ -215,6 +216,34 @@ static struct pod_op *add_operation(
 	return op;
 }
 
+/* A notification, so the container never waits for it. It is dropped while statd is down. */
+static void report_numa_nodes(const struct nrihookd *d, const struct nri_pod *pod)
+{
+	const struct nri_container *container = pod->container;
+	struct rpc_conn *statd = statd_client_conn(&d->statd);
+	struct container_numa report = {0};
+	struct err ignored;
+
+	if (!statd || container->requests.n == 0 || check_dns_label(container->name, &ignored) < 0)
+		return;
+	cpus_find_nodes(&d->numa_nodes, &container->cpus, &report.numa_nodes);
+	if (report.numa_nodes.n == 0)
+		return;
+	report.pod_uid = xstrdup(pod->uid);
+	report.name = xstrdup(container->name);
+	report.requests.n = container->requests.n;
+	report.requests.v = xcalloc(report.requests.n, sizeof(*report.requests.v));
+	for (size_t i = 0; i < report.requests.n; i++) {
+		const char *request = container->requests.v[i];
+		const size_t len = strcspn(request, "/");
+
+		report.requests.v[i].claim = xmemdup0(request, len);
+		report.requests.v[i].request = xstrdup(request + len + 1);
+	}
+	rpc_notify(statd, API_CONTAINER_NUMA, &report);
+	rec_fini(api_method_info(API_CONTAINER_NUMA)->request, &report);
+}
+
 static void on_pod_event(void *ctx, enum nri_event event, const struct nri_pod *reported, uint64_t ticket,
 	uint64_t budget_ms)
 {
@@ -241,6 +270,8 @@ static void on_pod_event(void *ctx, enum nri_event event, const struct nri_pod *
 	op->ticket = ticket;
 	op->answer_by_ms = now_ms() + answer_within_ms(budget_ms);
 	operations_start(&d->operations, op);
+	if (reported->container)
+		report_numa_nodes(d, reported);
 }
 
 static void on_shut_out(void *ctx, const struct err *err)
@@ -261,7 +292,7 @@ const struct runtime_events nrihookd_events = {
 		.sync_pod = on_list_pod,
 		.sync_end = on_list_end,
 		.claim_of = on_claim_of,
-		.is_claim_file = on_is_claim_file,
+		.request_of = on_request_of,
 		.pod_event = on_pod_event,
 	},
 	.changed = report_state,
@@ -293,7 +324,10 @@ int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, st
 		return err_wrap(err, "--user");
 	d->user.joined = d->statd.statd.gid; /* front.sock and the state directory are open to it */
 	d->connector = connector_start(options->nri_socket, err);
-	return d->connector < 0 ? -1 : 0;
+	if (d->connector < 0)
+		return -1;
+	cpus_read_nodes(options->sysfs_root, &d->numa_nodes);
+	return 0;
 }
 
 static void on_idle(void *ctx)
@@ -349,6 +383,7 @@ void nrihookd_fini(struct nrihookd *d)
 	record_fini(&d->record);
 	free(d->driver_name);
 	free(d->state_dir);
+	strmap_fini(&d->numa_nodes);
 	close_fd(&d->connector);
 	(void)uv_loop_close(&d->loop);
 }

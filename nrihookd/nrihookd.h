@@ -21,6 +21,7 @@ struct nrihookd_options {
 	const char *nri_socket;
 	const char *nri_index;
 	const char *netns_dir; /* NULL: the runtime's paths are ours */
+	const char *sysfs_root;
 	const char *on_attach_failure;
 	const char *sandboxed_handlers;
 	bool is_without_multus;
@@ -34,6 +35,7 @@ struct nrihookd {
 	uv_loop_t loop;
 	struct daemon daemon;
 	struct pod_netns netns;
+	struct strmap numa_nodes; /* from cpus_read_nodes() */
 	char *state_dir;
 	struct record record;
 	struct runtime runtime;
@@ -48,7 +50,7 @@ struct nrihookd {
 /* What the runtime reports; for runtime_init(), with the struct nrihookd as ctx. */
 extern const struct runtime_events nrihookd_events;
 
-/* The privileged part: looks up users, and starts the child that stays root. options is borrowed and must
+/* The privileged part: looks up users, reads the NUMA nodes, and starts the child that stays root. options is borrowed and must
  * stay. */
 int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, struct err *err);
 /* By the confined process. */

@@ -14,6 +14,7 @@
 #include "statd/offer/examples.h"
 #include "statd/status/diagnosis.h"
 #include "statd/upkeep/renewals.h"
+#include "statd/goals/remote_cpus.h"
 #include "statd/goals/requests.h"
 #include "statd/goals/unserved.h"
 #include "statd/goals/run.h"
@@ -370,6 +371,15 @@ static void serve_pod_check(
 	rpc_reply(call, &result, NULL);
 }
 
+static void serve_container_numa(
+	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
+{
+	struct statd *s = ctx;
+
+	if (peer_role_of_conn(&s->peers, rpc_call_conn(call)) == PEER_NRIHOOKD && !s->stopping)
+		remote_cpus_check(s, request);
+}
+
 /* Root on the host can run commands with devices. The managers are root as well, but in groups of their
  * own. */
 static bool may_run(const struct statd *s, struct rpc_call *call)
@@ -416,6 +426,7 @@ static const struct rpc_service front_services[] = {
 	{API_POD_DETACH, serve_pod_detach},
 	{API_POD_SYNC, serve_pod_sync},
 	{API_POD_CHECK, serve_pod_check},
+	{API_CONTAINER_NUMA, serve_container_numa},
 	{API_RUN_START, serve_run_start},
 	{API_RUN_END, serve_run_end},
 	{API_ADDRESS_LOST, serve_address_lost},

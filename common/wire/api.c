@@ -141,6 +141,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 	[API_POD_CHECK] = {"pod.check", "nrihookd", "statd", &rec_pod_ref,
 		&rec_pod_check_result, 1000, 0, 0, true,
 		"returns how many devices the sandbox should have, and how many it has"},
+	[API_CONTAINER_NUMA] = {"container.numa", "nrihookd", "statd", &rec_container_numa, NULL, 0, 0, 0, true,
+		"reports the NUMA nodes of a new container that has devices and exclusive CPUs"},
 	[API_RUN_START] = {"run.start", "netclaim-run", "statd", &rec_run_start, &rec_run_result,
 		45000, 1, 0, true,
 		"chooses devices for a command, prepares them and attaches them to its network namespace; they are given back when the connection ends"},

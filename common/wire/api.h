@@ -77,6 +77,7 @@ enum api_method {
 	API_POD_DETACH,
 	API_POD_SYNC,
 	API_POD_CHECK,
+	API_CONTAINER_NUMA,
 	/* netclaim-run -> statd, front.sock */
 	API_RUN_START,
 	API_RUN_END,

@@ -152,6 +152,26 @@ RECORD(rec_pod_check_result, struct pod_check_result, "pod's devices", NULL,
 	REC_INT(struct pod_check_result, there, "there", REC_REQUIRED, 0, MAX_ALLOCATIONS,
 		"those of them that are"));
 
+#define MAX_NUMA_NODES 1024 /* the kernel's MAX_NUMNODES */
+
+static RECORD(rec_container_request, struct container_request, "request", NULL,
+	"a request of a claim",
+	REC_STR(struct container_request, claim, "claim", REC_REQUIRED, 0, check_claim_dir,
+		"the directory of its metadata files"),
+	REC_STR(struct container_request, request, "request", REC_REQUIRED, MAX_LABEL,
+		check_dns_label, "without a subrequest"));
+
+RECORD(rec_container_numa, struct container_numa, "container", NULL,
+	"a container with devices and exclusive CPUs",
+	REC_STR(struct container_numa, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid,
+		"finds the allocations"),
+	REC_STR(struct container_numa, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
+		"for messages"),
+	REC_RECS(struct container_numa, requests, "requests", REC_REQUIRED, MAX_POD_CLAIMS,
+		struct container_request, &rec_container_request, "whose devices it was given"),
+	REC_STRLIST(struct container_numa, numa_nodes, "numaNodes", REC_REQUIRED,
+		MAX_NUMA_NODES, check_dns_label, "the numbers of the NUMA nodes of its CPUs"));
+
 #define MAX_CLAIM_TEXT (64u << 10)
 #define MAX_RUN_UID    48 /* with the number of a claim it is a UID */
 

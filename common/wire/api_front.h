@@ -91,6 +91,15 @@ struct pod_detach {
 	const char *pod_uid, *sandbox_id;
 	struct rec_bool is_early; /* the caller need not wait until the devices are back */
 };
+struct container_request {
+	char *claim; /* as in pod_ref */
+	char *request;
+};
+struct container_numa {
+	char *pod_uid, *name;
+	struct REC_LIST(struct container_request) requests; /* whose devices it was given */
+	struct strlist numa_nodes;                          /* in decimal */
+};
 /* A command that gets devices without Kubernetes. To the rest of statd it is a pod with this UID in the
  * namespace RUN_NAMESPACE, and its claims are "<uid>-0" and so on, by name and UID. */
 #define RUN_NAMESPACE  "netclaim-run"

@@ -45,6 +45,7 @@ static const struct {
 	[EVENT_ROUTER_SILENT] = {"RouterSilent", "Warning", "Verify"},
 	[EVENT_NETWORK_RECOVERED] = {"NetworkRecovered", "Normal", "Verify"},
 	[EVENT_PLANNED_ANEW] = {"PlannedAnew", "Warning", "Prepare"},
+	[EVENT_REMOTE_CPUS] = {"RemoteCPUs", "Warning", "CreateContainer"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */
@@ -120,12 +121,14 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
 /* --- sending ------------------------------------------------------------------------------ */
 
 /* Events with the same reason are repetitions only if this number is the same, too. Each update is a new one, and
- * so is a problem with another text after a change of the configuration. */
+ * so is a problem with another text after a change of the configuration, or of another container. */
 static uint64_t occasion_of(enum event_reason reason, const char *text)
 {
 	if (reason == EVENT_DEVICE_UPDATED)
 		return now_ms();
-	return str_equal(reasons[reason].action, "Configure") ? siphash_stable(text, strlen(text)) : 0;
+	if (reason == EVENT_REMOTE_CPUS || str_equal(reasons[reason].action, "Configure"))
+		return siphash_stable(text, strlen(text));
+	return 0;
 }
 
 /* event has only the members that name its object. */

@@ -61,6 +61,9 @@ enum event_reason {
 	/* After a reboot of the node, the pod's address or another setting that a running pod keeps no longer fits the
 	 * configuration. The device is set up as for a new pod. */
 	EVENT_PLANNED_ANEW,
+	/* A container's exclusive CPUs are all on other NUMA nodes than one of its devices. The container runs, and its
+	 * packets cross between the nodes. */
+	EVENT_REMOTE_CPUS,
 	EVENT_REASON_MAX
 };
 

@@ -27,9 +27,9 @@ static void use_pod(const struct nri_pod *pod)
 	assert(!pod->netns_path || *pod->netns_path);
 }
 
-static bool is_claim_file(void *ctx UNUSED, const char *source)
+static char *request_of(void *ctx UNUSED, const char *source)
 {
-	return claims_is_file("/var/lib/kubelet", "fuzz.example", source);
+	return claims_request_of_mount("/var/lib/kubelet", "fuzz.example", source);
 }
 
 static char *claim_of(void *ctx UNUSED, const char *source)
@@ -89,6 +89,20 @@ static void answer_event(struct plugin *p, uint64_t ticket, enum answer answer)
 	nri_reply(&p->nri, ticket, answer == ANSWER_NO ? &err : NULL);
 }
 
+static void use_container(const struct nri_container *container)
+{
+	cleanup_strlist struct strlist found = {0};
+	struct strmap nodes = {0};
+
+	for (size_t i = 0; i < container->requests.n; i++)
+		assert(strchr(container->requests.v[i], '/'));
+	strmap_put(&nodes, "0", "0-3\n");
+	strmap_put(&nodes, "1", "4-8191\n");
+	cpus_find_nodes(&nodes, &container->cpus, &found);
+	assert(found.n <= nodes.n);
+	strmap_fini(&nodes);
+}
+
 static void pod_event(void *ctx, enum nri_event event, const struct nri_pod *pod,
 	uint64_t ticket, uint64_t budget_ms UNUSED)
 {
@@ -97,6 +111,8 @@ static void pod_event(void *ctx, enum nri_event event, const struct nri_pod *pod
 	assert(event >= NRI_RUN && event <= NRI_CREATE);
 	use_pod(pod);
 	use_claims(event, &pod->claims);
+	if (event == NRI_CREATE)
+		use_container(pod->container);
 	if (p->answer == ANSWER_LATER)
 		p->held[p->n_held++] = ticket;
 	else
@@ -109,7 +125,7 @@ static const struct nri_ops ops = {
 	.sync_pod = sync_pod,
 	.sync_end = sync_end,
 	.claim_of = claim_of,
-	.is_claim_file = is_claim_file,
+	.request_of = request_of,
 	.pod_event = pod_event,
 };
 

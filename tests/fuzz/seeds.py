@@ -81,6 +81,8 @@ RECORDS = {
     "address.lease": ({"id": f"{UID}.eth1"}, {"addresses": ["10.9.0.2/24"]}),
     "address.renew": ({"id": f"{UID}.eth1", "address": "10.9.0.2/24"}, {}),
     "address.lost": ({"id": f"{UID}.eth1", "reason": "no DHCP server has answered"}, {}),
+    "container.numa": ({"podUID": POD_UID, "name": "app", "requests": [{"claim": "default_c1", "request": "net"}],
+                        "numaNodes": ["1"]}, {}),
     "address.keep": ({"ids": [f"{UID}.dummy0"], "claimUIDs": [POD_UID]}, {}),
     "front.hello": ({"role": "draplugind", "version": "0.1"},
                     {"driverName": DRIVER, "nodeName": "worker-1", "retryIntervalMs": 1000,
@@ -226,6 +228,10 @@ def nri():
         ttrpc(2 * i + 1, "CreateContainer", request)
         for i, request in enumerate((field(1, pod) + field(2, mounts), field(2, field(1, "c") + mounts) + field(1, pod),
                                      field(1, pod) + field(2, field(9, "\x0a"))))))
+    cpu = field(1, field(1, 3072)) + field(6, "2-3,8")
+    for name, variables in (("cpuset", b""), ("claimed-cpus", field(8, f"DRA_CPUSET_{UID}=0,4-5"))):
+        container = field(3, "app") + variables + mounts + field(11, field(3, field(2, cpu)))
+        write("nri", f"container-with-{name}", b"\x05\x01" + ttrpc(1, "CreateContainer", field(1, pod) + field(2, container)))
     write("nri", "unknown-method", b"\0\0" + ttrpc(1, "UpdateContainer", pod))
     write("nri", "stream-twice", b"\0\0" + ttrpc(1, "Shutdown", b"") * 2)
     write("nri", "long-frame", b"\0\0" + struct.pack(">II", 1, 1 << 25))

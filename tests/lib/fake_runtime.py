@@ -135,14 +135,14 @@ class Plugin:
                 raise Violation("plugin does not handle split sync requests")
         return self
 
-    def send_event(self, event, told, timeout=None, mounts=()):
-        """mounts: sources of a container's mounts, besides those that every container has."""
+    def send_event(self, event, told, timeout=None, mounts=(), **fields):
+        """mounts: sources of a container's mounts, besides those that every container has. fields: of that container."""
         if not self.events & 1 << (event - 1):
             raise Violation(f"{wire.EVENT_NAMES[event]} is not subscribed")
         if event == CREATE:  # a call of its own in every release
             container = {"id": "c" * 64, "pod_sandbox_id": told["id"], "name": "c1",
                          "mounts": [{"destination": f"/m{i}", "source": source, "options": ["ro", "bind"]}
-                                    for i, source in enumerate((*MOUNTS, *mounts))]}
+                                    for i, source in enumerate((*MOUNTS, *mounts))], **fields}
             return self.send(wire.EVENT_NAMES[event], pb.encode(
                 wire.CREATE_CONTAINER, {"pod": told, "container": container}), timeout)
         if self.dedicated:
@@ -156,8 +156,8 @@ class Plugin:
             raise Violation("an event is not implemented")
         return status.get("code", 0), status.get("message", "")
 
-    def event(self, event, told, timeout=None, mounts=()):
-        return self.wait_event(self.send_event(event, told, timeout, mounts), timeout)
+    def event(self, event, told, timeout=None, mounts=(), **fields):
+        return self.wait_event(self.send_event(event, told, timeout, mounts, **fields), timeout)
 
     # --- the end
 

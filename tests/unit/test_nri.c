@@ -65,11 +65,6 @@ static char *claim_of(void *ctx UNUSED, const char *source)
 	return str_has_prefix(source, prefix) ? xstrdup(source + strlen(prefix)) : NULL;
 }
 
-static bool is_claim_file(void *ctx UNUSED, const char *source)
-{
-	return str_has_prefix(source, "/claims/");
-}
-
 static void pod_event(void *ctx, enum nri_event event, const struct nri_pod *pod,
 	uint64_t ticket, uint64_t budget_ms)
 {
@@ -98,7 +93,7 @@ static const struct nri_ops ops = {
 	.sync_pod = sync_pod,
 	.sync_end = sync_end,
 	.claim_of = claim_of,
-	.is_claim_file = is_claim_file,
+	.request_of = claim_of,
 	.pod_event = pod_event,
 };
 
