@@ -413,8 +413,9 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 *convert* [_FILE_]...
 	Converts the NetworkAttachmentDefinitions in these files into _networks_, see
 	*netclaim*(5). Use the output as values of the chart, or in the _spec_ of a
-	configuration. MultiNetworkPolicies in the files become packet filters, and pods and
-	workloads are checked against the result. The command
+	configuration. The objects of the SR-IOV Network Operator and the ConfigMap of the SR-IOV
+	device plugin give the networks their VFs. MultiNetworkPolicies in the files become packet
+	filters, and pods and workloads are checked against the result. The command
 	prints YAML, or JSON with *-o json*, and needs neither statd nor a cluster. The file _-_
 	is the standard input. See *CONVERSION*.
 
@@ -758,8 +759,10 @@ _host-device_
 _sriov_
 	_vlan_, _vlanQoS_, _vlanProto_, _mac_, _spoofchk_, _trust_, _link\_state_,
 	_min\_tx\_rate_ and _max\_tx\_rate_. _isRDMA_ becomes the parameter _rdma_. The
-	definition does not name the PF, so _parent_ is a placeholder: an object with the field
-	_fillIn_. netclaim refuses the configuration until you replace the placeholder.
+	definition does not name the PF, so _parent_ comes from its resource, see *SR-IOV
+	resources*. If the input does not describe that, _parent_ is a placeholder: an object
+	with the field _fillIn_. netclaim refuses the configuration until you replace the
+	placeholder.
 
 _host-local_
 	_subnet_, _rangeStart_, _rangeEnd_ and _gateway_. The default gateway is the first host
@@ -818,6 +821,57 @@ _rdma_
 A macvlan, ipvlan or bridge network gets _count: 1_ if it has a fixed IP or MAC address that a
 pod's annotation cannot replace. So only one pod on each node can use the network. A pod on
 another node can still get the same address.
+
+## SR-IOV resources
+
+A definition with the plugin _sriov_ names a resource in its annotation
+_k8s.v1.cni.cncf.io/resourceName_. *convert* looks for that resource in the input, in this order:
+
+. an element of _resourceList_ with the same _resourcePrefix_ and _resourceName_, in a ConfigMap
+  under a key that ends in _.json_;
+. SriovNetworkNodePolicies with that _resourceName_, whatever the prefix;
+. an element of _resourceList_ with that _resourceName_ and no _resourcePrefix_.
+
+The resource's fields become fields of the network:
+
+_pfNames_, _rootDevices_
+	_parent_, with their range of VFs. If both are set, _pfNames_ is used. Several PFs become
+	a pattern that matches exactly these, such as _ens1f[01]_. _parent_ stays a placeholder
+	if there is no such pattern, if the PFs differ in their ranges or settings, or if the
+	resource names no PF.
+
+_numVfs_
+	_count_. If the parent is one PF, it is the highest _numVfs_ of the policies that have this PF
+	on the same nodes. The device plugin's configuration has no number, so its networks have
+	none.
+
+_nodeSelector_
+	_nodeSelector_, which only the chart and a ClusterConfig accept. If the policies of a
+	resource have different selectors, the network has an entry for each, in the order of
+	their _priority_. A node gets only the first entry that selects it. The operator's
+	_configDaemonNodeSelector_ is not read.
+
+_deviceType: vfio-pci_, _drivers: [vfio-pci]_
+	The parameter _driver: vfio-pci_. The network keeps its ranges and static addresses. It
+	loses its routes and the settings of an interface, with a _note_. _dhcp_ is
+	_incomplete_.
+
+_mtu_, _isRdma_, _needVhostNet_
+	The parameters _interface.mtu_, _rdma_ and _addVhostMount_. Unlike the operator,
+	netclaim does not raise the MTU of the PF.
+
+A network does not select VFs by _vendor_, _deviceID_, _vendors_, _devices_ or _drivers_, so these
+get a _note_. _pciAddresses_, _acpiIndexes_, _ddpProfiles_ and _pKeys_ beside a PF are
+_incomplete_. So are _netFilter_, _vdpaType_, _bridge_, _additionalInfo_, switchdev mode,
+InfiniBand, uio drivers, and two resources that select the same VFs on the same nodes. The command
+notices the last case only if both name the PF in the same way. A resource that no definition uses
+gets only a _note_, unless it is invalid.
+
+If several networks have one resource, they get the same _vfPool_, and so share its VFs.
+
+A SriovNetwork is converted as the definition that the operator generates from it, with the
+operator's default prefix _openshift.io_. If the input has that definition too, the SriovNetwork
+is passed over. SriovIBNetworks and OVSNetworks are not converted.
 
 ## Names
 

@@ -53,7 +53,7 @@ static const struct command commands[] = {
 	{"agent", NULL, false, OPTION_WAIT | OPTION_PLAN, 1u << OUTPUT_JSON,
 		"the part of plan and test that runs in their pods", run_agent},
 	{"convert", "[FILE]...", true, OPTION_CONVERT, TREES,
-		"NetworkAttachmentDefinitions and their policies as networks; offline", run_convert},
+		"NetworkAttachmentDefinitions, SR-IOV and policies as networks; offline", run_convert},
 	{"schema", "[config]", false, OPTION_DRIVER, 1u << OUTPUT_JSON,
 		"a claim's parameters, or a configuration, as JSON Schema for editors", run_schema},
 	{"version", NULL, false, 0, 1u << OUTPUT_TABLE, "the versions of statctl and statd", run_version},

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* One NetworkAttachmentDefinition, converted without regard to the others. */
+/* One NetworkAttachmentDefinition or SriovNetwork, converted without regard to the others. */
 
-#include "statctl/convert/fields.h"
+#include "statctl/convert/sriov_network.h"
 
 struct convert_options {
 	const char *namespace; /* of objects that name none; may be NULL */
 	bool isolates_namespaces;
+	const struct vf_resources *vf_resources; /* of the whole input */
 };
 
 struct definition {

@@ -19,12 +19,15 @@ enum remark_level {
 	REMARK_ERROR,      /* the definition gives no network */
 };
 
+struct vf_resources;
+
 struct conversion {
 	const struct doc *doc; /* borrowed, for lines; may be NULL */
 	char *file, *object;   /* for remarks; object is "namespace/name" */
 	unsigned line;         /* of what has no line of its own in doc */
 	const char *resource;  /* borrowed: the annotation resourceName; NULL: none */
-	json_t *network;       /* an element of `networks`, without name and parameters */
+	const struct vf_resources *vf_resources; /* borrowed: those of the input; may be NULL */
+	json_t *network; /* an element of `networks`, without name and parameters */
 	json_t *parameters;
 	char *gateways[2]; /* of IPv4 and IPv6, if all pods have the same one; else NULL */
 	bool has_default_route[2]; /* in the main table, and without a metric */

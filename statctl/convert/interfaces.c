@@ -11,6 +11,7 @@
 #include "common/record/json_member.h"
 #include "common/record/spelling.h"
 #include "statctl/convert/link.h"
+#include "statctl/convert/vf_resources.h"
 
 #define MAX_VLAN        4094
 #define DEFAULT_BRIDGE  "cni0"
@@ -27,20 +28,6 @@ static void replace_resource(const struct section *s, bool has_variables)
 	conversion_set(s->c, "replacesResource", json_string(s->c->resource));
 	if (has_variables)
 		conversion_set(s->c, "resourceName", json_string(s->c->resource));
-}
-
-/* In `parent` these characters would make a pattern. */
-static int check_parent_name(const char *text, struct err *err)
-{
-	if (strstr(text, "${") || strstr(text, "{{"))
-		return err_set(err, ERR_INVALID,
-			"\"%.64s\" has a variable that is not resolved: convert the definition as the cluster has it",
-			text);
-	if (strpbrk(text, "*?[\\:"))
-		return err_set(err, ERR_INVALID,
-			"\"%.64s\" would be read as a pattern or an address: use the interface's name",
-			text);
-	return check_any_if_name(text, err);
 }
 
 static void report_resource(const struct section *s)
@@ -211,6 +198,14 @@ static void read_switch(struct section *s, const char *from, const char *to)
 		conversion_set_parameter(s->c, "vf", to, json_boolean(str_equal(value, "on")));
 }
 
+static bool has_described_resource(const struct conversion *c)
+{
+	struct err err;
+
+	return c->vf_resources && vf_resources_find(c->vf_resources, c->resource) &&
+	       check_resource_name(c->resource, &err) == 0;
+}
+
 void convert_sriov(struct section *s)
 {
 	const struct rec_int vlan = section_int(s, "vlan", 0, MAX_VLAN);
@@ -218,11 +213,23 @@ void convert_sriov(struct section *s)
 	const char *state = section_choice(s, "link_state", "auto|enable|disable");
 	const char *device = section_text(s, "deviceID");
 	const char *of = s->c->resource ? s->c->resource : device;
+	const bool is_described = has_described_resource(s->c);
 	json_auto_t *what = json_sprintf(
 		"the name of the physical function%s%s", of ? " of " : "", of ? of : "");
 
 	conversion_set(s->c, "type", json_string("sriov"));
-	ask_for_parent(s, device ? "deviceID" : "type", json_string_value(what));
+	if (is_described) /* vf_networks.c replaces it */
+		conversion_set(s->c, "parent", json_pack("{sO}", "fillIn", what));
+	else
+		ask_for_parent(s, device ? "deviceID" : "type", json_string_value(what));
+	if (is_described && device)
+		section_remark(s, "deviceID", REMARK_NOTE,
+			"is left out, since Multus replaces it with a VF of the resource: remove it");
+	if (!is_described && s->c->resource)
+		section_remark(s, "type", REMARK_NOTE,
+			"the input does not describe the resource %.253s: add its " NODE_POLICY_KIND
+			" or the device plugin's ConfigMap, which name the PF",
+			s->c->resource);
 	replace_resource(s, true);
 	if (vlan.v)
 		conversion_set(s->c, "vlan", json_integer(vlan.v));
@@ -243,7 +250,7 @@ void convert_sriov(struct section *s)
 	convert_runtime_mac(s);
 	if (section_bool(s, "isRDMA").v)
 		conversion_set_parameter(s->c, NULL, "rdma", json_true());
-	else if (json_object_size(section_any(s, "ipam")) == 0)
+	else if (!is_described && json_object_size(section_any(s, "ipam")) == 0)
 		section_remark(s, "ipam", REMARK_NOTE,
 			"there is none: if the functions are for DPDK, add the parameter driver: vfio-pci");
 	section_drop(s, "mtu", REMARK_NOTE,

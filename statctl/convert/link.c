@@ -4,6 +4,19 @@
 #include "common/record/check.h"
 #include "common/record/spelling.h"
 
+int check_parent_name(const char *text, struct err *err)
+{
+	if (strstr(text, "${") || strstr(text, "{{"))
+		return err_set(err, ERR_INVALID,
+			"\"%.64s\" has a variable that is not resolved: convert the definition as the cluster has it",
+			text);
+	if (strpbrk(text, "*?[\\:"))
+		return err_set(err, ERR_INVALID,
+			"\"%.64s\" would be read as a pattern or an address: use the interface's name",
+			text);
+	return check_any_if_name(text, err);
+}
+
 void convert_mac(struct section *s)
 {
 	cleanup_free char *mac = section_spelled(s, "mac", spelling_of_mac, check_mac);

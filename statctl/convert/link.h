@@ -5,6 +5,9 @@
 
 #include "statctl/convert/fields.h"
 
+/* A grammar as in check.h: the name of an interface that `parent` does not take for a pattern. */
+int check_parent_name(const char *text, struct err *err);
+
 void convert_mac(struct section *s);
 /* Reads the field runtimeConfig. */
 void convert_runtime_mac(struct section *plugin);

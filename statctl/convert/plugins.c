@@ -99,6 +99,16 @@ static void read_plugin(struct section *s, const char *definition, bool is_first
 			"is left out: put its addresses and other settings into the parameters of the pod's claim");
 }
 
+static void read_plugins(const struct section *list, const char *definition, bool has_main)
+{
+	for (size_t i = 0; i < json_array_size(list->value); i++) {
+		cleanup_section struct section plugin = section_element(list, i, JSON_OBJECT);
+
+		if (plugin.value)
+			read_plugin(&plugin, definition, has_main && i == 0);
+	}
+}
+
 static void read_list(struct section *s, const char *definition)
 {
 	const struct section list = section_list(s, "plugins");
@@ -109,12 +119,7 @@ static void read_list(struct section *s, const char *definition)
 		"is not needed: netclaim calls no plugins for the interface");
 	if (list.value && json_array_size(list.value) == 0)
 		section_remark(&list, NULL, REMARK_ERROR, "is empty");
-	for (size_t i = 0; i < json_array_size(list.value); i++) {
-		cleanup_section struct section plugin = section_element(&list, i, JSON_OBJECT);
-
-		if (plugin.value)
-			read_plugin(&plugin, definition, i == 0);
-	}
+	read_plugins(&list, definition, true);
 }
 
 /* A network's defaults are for many pods with a MAC address each. A child in mode passthru shares
@@ -135,6 +140,14 @@ static void complete_network(struct conversion *c)
 		conversion_set(c, "parameters", json_incref(c->parameters));
 }
 
+static void end_conversion(struct section *config)
+{
+	section_close(config);
+	convert_main_table(config);
+	complete_network(config->c);
+	verify_network(config);
+}
+
 void convert_plugins(struct conversion *c, const char *name, const char *config)
 {
 	json_error_t why;
@@ -151,8 +164,13 @@ void convert_plugins(struct conversion *c, const char *name, const char *config)
 		read_list(&s, name);
 	else
 		read_plugin(&s, name, true);
-	section_close(&s);
-	convert_main_table(&s);
-	complete_network(c);
-	verify_network(&s);
+	end_conversion(&s);
+}
+
+void convert_plugin_chain(
+	struct section *first, const struct section *chained, const char *name)
+{
+	read_plugin(first, name, true);
+	read_plugins(chained, name, false);
+	end_conversion(first);
 }

@@ -8,3 +8,6 @@
 /* Fills c->network from the JSON of spec.config, unless c->worst becomes REMARK_ERROR. name is that
  * of the definition. */
 void convert_plugins(struct conversion *c, const char *name, const char *config);
+/* The same for a main plugin, whose section it closes, and a list of chained plugins. */
+void convert_plugin_chain(
+	struct section *first, const struct section *chained, const char *name);

@@ -29,6 +29,6 @@ void workloads_read(struct workloads *all, const char *file, unsigned line, cons
 	const json_t *object, const char *namespace);
 /* Whether its controller is in the input too, and so has the same remarks. */
 bool workload_is_repeated(const struct workloads *all, const struct workload *w);
-/* networks is from converted_networks_list(). */
+/* networks is from vf_networks_complete(). Of a network's entries only the first is judged. */
 void workload_judge(struct workload *w, const json_t *networks);
 void workloads_fini(struct workloads *all);
