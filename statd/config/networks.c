@@ -97,11 +97,6 @@ const char *network_manager(const struct network *n)
 	return n->type.v >= NETWORK_SRIOV ? "sr-iov" : "macvlan";
 }
 
-bool network_has_functions(const struct network *n)
-{
-	return n->type.v == NETWORK_SRIOV || n->type.v == NETWORK_INFINIBAND;
-}
-
 /* An entry of the long form may name an adapter that the network's pattern matches. */
 bool network_has_entry(const struct network *n, const char *entry)
 {

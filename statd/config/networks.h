@@ -69,7 +69,11 @@ void networks_mark_pools(const struct network_list *networks, struct pool_list *
 /* Whether one device with capacity can stand for all that the network has on a node. */
 bool network_can_be_shared(const struct network *n);
 /* Whether its devices are VFs. */
-bool network_has_functions(const struct network *n);
+static inline bool network_has_functions(const struct network *n)
+{
+	return n->type.v == NETWORK_SRIOV || n->type.v == NETWORK_INFINIBAND;
+}
+
 /* As pool_published_name(). */
 const char *network_published_name(const struct network *n);
 /* The name of the manager that offers its devices. */
