@@ -538,9 +538,9 @@ The members can come from several requests of one claim. These devices cannot be
 - macvlan, ipvlan and VLAN interfaces, and the interfaces of a network of the type _bridge_
 - devices that Multus attaches
 
-With _interface.hardwareAddr_ or _interface.stableMAC_, dmgr-sriov gives every VF the bond's MAC
-address through its PF. Without both, an _active-backup_ bond of VFs by default takes the address
-of its active member, and announces the new address after each failover.
+If the bond has a fixed MAC address, dmgr-sriov gives it to every VF through its PF. Otherwise an
+_active-backup_ bond of VFs by default takes the address of its active member, and announces the
+new address after each failover. See _failOverMac_ in *netclaim*(5).
 
 The options _mode_, _miimon_, _failOverMac_, _xmitHashPolicy_, _allSlavesActive_ and
 _tlbDynamicLb_ have the same names as in bond-cni. Its options _links_ and _linksInContainer_ are

@@ -71,8 +71,8 @@ PARAMETERS_OF(bond_fields){
 			BOND_MAC_FOLLOWS,
 			"For `active-backup`. With 0, all members get the bond's MAC address. With 1, the "
 			"bond takes that of the active member. With 2, the active member gets the bond's. The "
-			"default is 1 if a member is a VF and neither `interface.hardwareAddr` nor "
-			"`interface.stableMAC` is set, otherwise 0.")),
+			"default is 1 if a member is a VF and the bond needs no fixed MAC address, otherwise "
+			"0.")),
 	OF_BOND("member chosen by $",
 		REC_ENUM(struct bond_options, hash, "xmitHashPolicy", REC_OPTIONAL,
 			enum bond_hash, hash_names,
@@ -83,7 +83,8 @@ PARAMETERS_OF(bond_fields){
 			"For `802.3ad`: how often the switch is asked to send LACP. The default is `slow`.")),
 	OF_BOND("allSlavesActive $",
 		REC_INT(struct bond_options, all_active, "allSlavesActive", REC_OPTIONAL, 0, 1,
-			"With 1, frames that arrive on inactive members are delivered, too. The default is 0.")),
+			"With 1, frames that arrive on inactive members are delivered, too. The default is 1 for "
+			"`active-backup` if a member is a VF and the members have one MAC address, otherwise 0.")),
 	OF_BOND("tlbDynamicLb $",
 		REC_INT(struct bond_options, dynamic_lb, "tlbDynamicLb", REC_OPTIONAL, 0, 1,
 			"For `balance-tlb`. With 1, the default, flows are distributed by load, and with 0 by "

@@ -136,8 +136,10 @@ char *pool_why_refusing(const struct node_config *config, const struct examples 
 	struct err err;
 
 	LIST_FOR_EACH (const struct example, example, examples) {
-		const struct example_claim claim = {
-			&config->spec, pool, example->manager, &example->device, false, NULL};
+		const struct example_claim claim = {.spec = &config->spec,
+			.pool = pool,
+			.manager = example->manager,
+			.device = &example->device};
 
 		if (!pool->parameters ||
 			!pool_match_example(pool, example->manager, &example->device))

@@ -205,9 +205,11 @@ static int plan_entry(
 	LIST_FOR_EACH (const struct example, each, &examples) {
 		if (!pool || !pool_match_example(pool, each->manager, &each->device))
 			continue;
-		rc = example_claim_plan(
-			&(struct example_claim){&config.spec, pool, each->manager,
-				&each->device, false, annotation},
+		rc = example_claim_plan(&(struct example_claim){.spec = &config.spec,
+						.pool = pool,
+						.manager = each->manager,
+						.device = &each->device,
+						.annotation = annotation},
 			ret, err);
 		break;
 	}

@@ -100,6 +100,8 @@ struct plan_item {
 	struct alloc_row *unfinished;
 	bool in_status;          /* status.devices contains it */
 	bool is_example; /* as in struct plan_rules */
+	bool has_derived_mac; /* interface.hardwareAddr is the result of stableMAC */
+	bool mac_may_change;  /* that is only its pool's default, and nothing depends on the address */
 	const struct manager_type *manager;
 	struct multus_device *multus; /* of a device that is to be set up; NULL: netclaim attaches it */
 	char *logical_pool;           /* likewise; "": none */

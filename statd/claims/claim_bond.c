@@ -1,5 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+/*
+ * An adapter delivers a frame from one of its VFs to another VF that has the destination address,
+ * without sending it to the switch. If the standby member of an active-backup bond has the bond's
+ * address, it so gets the frames of all pods on its port, and the bond discards them. Therefore the
+ * members get different addresses where possible. Otherwise the bond accepts frames from its standby
+ * members, at the price of receiving broadcasts once on each.
+ */
 #include "statd/claims/claim_bond.h"
+
+#include <strings.h>
 
 bool bond_is_same(const struct device_config *a, const struct device_config *b)
 {
@@ -88,14 +97,14 @@ static void find_members(
 	}
 }
 
-/* An adapter delivers the frames for one address to one function. */
+/* For a bond with a fixed MAC address, or whose members get that of the first. */
 static int check_ports(const struct members *m, struct err *err)
 {
 	for (size_t i = 0; i < m->n; i++)
 		for (size_t k = 0; m->ports[i] && k < i; k++)
 			if (str_equal(m->ports[i], m->ports[k]))
 				return err_field(err,
-					"parameters.bond: members %s and %s are functions of the same port, and cannot have one MAC address: add a constraint with distinctAttribute",
+					"parameters.bond: members %s and %s are functions of the same port: add a constraint with distinctAttribute",
 					m->items[k]->result->device,
 					m->items[i]->result->device);
 	return 0;
@@ -114,16 +123,58 @@ static void make_member(struct device_config *config, size_t index, size_t n)
 	config_learnt(config)->members = (struct rec_int){(int64_t)n, true};
 }
 
+static bool takes_mac_of_active(const struct members *m)
+{
+	const struct device_config *first = &m->items[0]->config;
+	const struct bond_options *bond = first->bond;
+
+	if (bond_keeps_own_macs(first))
+		return true;
+	return m->items[0]->mac_may_change && bond_mode(bond) == BOND_ACTIVE_BACKUP &&
+	       !bond->fail_over_mac.set && !bond->all_active.v;
+}
+
+static bool members_share_mac(const struct members *m)
+{
+	if (m->items[0]->config.bond->fail_over_mac.v == BOND_MAC_SAME)
+		return true;
+	for (size_t i = 0; i < m->n; i++) {
+		const char *mac = config_mac(&m->items[i]->config);
+
+		for (size_t k = 0; mac && k < i; k++)
+			if (config_mac(&m->items[k]->config) &&
+				strcasecmp(mac, config_mac(&m->items[k]->config)) == 0)
+				return true;
+	}
+	return false;
+}
+
+/* For an active-backup bond with a VF: see the head of this file. */
+static void settle_standby(const struct members *m)
+{
+	const bool is_of_active = takes_mac_of_active(m);
+
+	for (size_t i = 0; is_of_active && i < m->n; i++) {
+		struct plan_item *item = m->items[i];
+
+		item->config.bond->fail_over_mac = (struct rec_int){BOND_MAC_OF_ACTIVE, true};
+		if (i > 0 && item->has_derived_mac)
+			free(take_ptr(item->config.interface->mac));
+	}
+	if (m->items[0]->config.bond->all_active.set || !members_share_mac(m))
+		return;
+	for (size_t i = 0; i < m->n; i++)
+		m->items[i]->config.bond->all_active = (struct rec_int){1, true};
+}
+
 static int settle_bond(const struct members *m, struct err *err)
 {
 	const struct device_config *first = &m->items[0]->config;
 
 	if (m->n < 2)
 		return bond_refuse_single(first, err);
-	if (m->has_function && bond_keeps_own_macs(first))
-		for (size_t i = 0; i < m->n; i++)
-			m->items[i]->config.bond->fail_over_mac =
-				(struct rec_int){BOND_MAC_OF_ACTIVE, true};
+	if (m->has_function && bond_mode(first->bond) == BOND_ACTIVE_BACKUP)
+		settle_standby(m);
 	if (bond_check(first, err) < 0 ||
 		((config_interface(first)->mac || !bond_keeps_own_macs(first)) &&
 			check_ports(m, err) < 0))

@@ -96,6 +96,8 @@ static int try_claim(
 		rec_copy(&rec_device, row.device, e->device);
 		row.device->allow_multiple.v = false; /* a share has the same parameters */
 		free(take_ptr(row.device->capacity));
+		if (i > 0 && row.device->part_of && !e->has_one_port)
+			str_replace(&row.device->part_of, "other-port");
 		(void)json_array_append_new(
 			results, json_pack("{ss ss ss ss}", "request", name, "driver", name,
 					 "pool", name, "device", row.name));

@@ -17,6 +17,7 @@ struct example_claim {
 	bool may_bring_addresses;
 	const char *
 		annotation; /* of Multus, with one entry of the name EXAMPLE_DEFINITION; may be NULL */
+	bool has_one_port; /* the pool's devices are known to be VFs of one port */
 };
 
 /* Fails if the node would refuse the claim. One namespace that the pool's limits allow is enough: others may be meant to

@@ -52,12 +52,25 @@ static const struct device_row *find_device(
 	return first;
 }
 
+static bool has_one_port(const struct example_node *node, const struct device_row *device)
+{
+	TABLE_FOR_EACH (at, node->tables->devices) {
+		const struct device_row *row = device_row_of(at);
+
+		if (str_equal(row->pool, device->pool) &&
+			!str_equal(row->device->part_of, device->device->part_of))
+			return false;
+	}
+	return true;
+}
+
 static int plan_example(const struct example_node *node, const struct network *network,
 	const struct device_row *device, struct alloc_row *ret, struct err *err)
 {
 	const struct node_config_spec *spec = &node->config->spec;
 	const struct example_claim claim = {spec, pool_find(&spec->pools, network->name),
-		manager_type_parse(device->manager), device->device, true, NULL};
+		manager_type_parse(device->manager), device->device, true, NULL,
+		has_one_port(node, device)};
 
 	return example_claim_plan(&claim, ret, err);
 }

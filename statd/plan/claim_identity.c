@@ -5,15 +5,17 @@
  */
 #include "statd/plan/claim_identity.h"
 
+#include <string.h>
 #include <strings.h>
 
 #include "common/base/siphash.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
 
-#define MAC_MULTICAST 0x01u
-#define MAC_LOCAL     0x02u
-#define MAX_SIBLINGS  1024 /* ordinals that are tried */
+#define MAC_MULTICAST  0x01u
+#define MAC_LOCAL      0x02u
+#define MAX_SIBLINGS   1024                     /* ordinals that are tried */
+#define OWN_STABLE_MAC "interface.hardwareAddr" /* as which own_parameters lists it */
 
 /* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
 char *device_identity_mac(const struct device_identity *identity)
@@ -120,6 +122,26 @@ static int check_mac_is_free(
 	return 0;
 }
 
+/* A DHCP server may know its client by the MAC address, SLAAC derives addresses from it, and the
+ * kernel deletes a link's neighbors when it changes. */
+static bool mac_may_change(const struct plan_rules *rules, const struct plan_item *item)
+{
+	const struct interface_options *options = config_interface(&item->config);
+	const struct pool *pool =
+		rules->pools ? pool_find(rules->pools, item->logical_pool) : NULL;
+	const struct address_pool *source =
+		rules->address_pools && options->address_pool
+			? address_pool_find(rules->address_pools, options->address_pool)
+			: NULL;
+
+	if (!pool || !config_interface(pool->parameters)->stable_mac.v ||
+		(item->own_parameters && strstr(item->own_parameters, OWN_STABLE_MAC)))
+		return false;
+	return !(source && source->dhcp) && options->addressing.v != ADDRESSING_DHCP &&
+	       options->addressing.v != ADDRESSING_SLAAC && item->config.neighbors.n == 0 &&
+	       !pool->mac_spoof_check.v;
+}
+
 int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 	const struct tables *tables, struct plan_item *item, struct err *err)
 {
@@ -135,6 +157,8 @@ int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 	}
 	mac = derive_mac(plan, rules, tables, first_member(plan, item));
 	config->interface->stable_mac = (struct rec_bool){0};
+	item->has_derived_mac = true;
+	item->mac_may_change = mac_may_change(rules, item);
 	if (config_interface_type(config) == INTERFACE_IPVLAN ||
 		device_row_get(tables, item->result->device)->device->shares_mac.v)
 		config_learnt(config)->client_mac = mac;

@@ -445,6 +445,15 @@ static void add_declined(
 	to->seconds = (struct rec_int){0, true}; /* the earlier lease must not be used again */
 }
 
+/* A server on the port of a bond's other member would send a unicast to that member, if both have
+ * one MAC address. The bond does not exist yet to receive it. */
+static struct rec_bool needs_broadcast(const struct alloc_row *row)
+{
+	if (config_is_member(row->config) && config_mac(row->config))
+		return (struct rec_bool){true, true};
+	return row->prepared->shares_mac;
+}
+
 void step_lease(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -452,7 +461,7 @@ void step_lease(struct goal *g, struct allocation *a)
 	struct address_device request = {
 		.id = id,
 		.iaid = iaid_of(row),
-		.broadcast = row->prepared->shares_mac,
+		.broadcast = needs_broadcast(row),
 		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,

@@ -181,6 +181,9 @@ static const char *only_mac(const struct statd *s, const struct alloc_row *row)
 {
 	if (wanted_of(s, row).anti_spoofing.v != GUARDS_MAC)
 		return NULL;
+	if (config_is_member(row->config) &&
+		row->config->bond->fail_over_mac.v == BOND_MAC_OF_ACTIVE)
+		return NULL; /* it changes with each failover */
 	return config_mac(row->config) ? config_mac(row->config) : row->mac;
 }
 

@@ -233,3 +233,65 @@ def test_a_manager_that_ignores_the_bond_is_noticed(node):
     with pytest.raises(mprpc.Error, match="the manager of device a0 knows no bonds"):
         attach(node)
     assert node.manager.asked("device.attach") == []
+
+
+# --- the standby member
+
+
+def with_stable_mac(**more):
+    return [POOLS[0] | {"parameters": STABLE} | more]
+
+
+STABLE_POOL = with_stable_mac()
+
+
+@pytest.mark.parametrize(
+    "node, devices, parameters, fail_over_mac, all_active, macs",
+    [
+        (STABLE_POOL, FUNCTIONS, bond(), 1, None, 1),
+        (STABLE_POOL, FUNCTIONS, bond(failOverMac=1) | STABLE, 1, None, 1),
+        (STABLE_POOL, FUNCTIONS, bond() | STABLE, None, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond() | FIXED, None, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond(failOverMac=1) | FIXED, 1, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond(failOverMac=0), 0, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond(allSlavesActive=1), None, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond(allSlavesActive=0) | FIXED, None, 0, 2),
+        (STABLE_POOL, FUNCTIONS, bond() | {"neighbors": NEIGHBORS}, None, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond() | {"interface": {"addressing": "SLAAC"}}, None, 1, 2),
+        (STABLE_POOL, FUNCTIONS, bond(mode="balance-xor"), None, None, 2),
+        (STABLE_POOL, WHOLE, bond(), None, None, 2),
+        (with_stable_mac(macSpoofCheck=True), FUNCTIONS, bond(), None, 1, 2),
+        (POOLS, FUNCTIONS, bond(failOverMac=0) | {"vf": {"trust": True}}, 0, 1, 0),
+    ],
+    indirect=["node"],
+)
+def test_standby_vf_has_another_mac_or_delivers_its_frames(
+    node, devices, parameters, fail_over_mac, all_active, macs
+):
+    """macs: how many members get the bond's address."""
+    node.hook.call("claim.prepare", claim_of(node, devices, parameters).ref)
+    configs = [row["Config"] for row in node.rows()]
+    found = [(c["bond"].get("failOverMac"), c["bond"].get("allSlavesActive")) for c in configs]
+    assert found == [(fail_over_mac, all_active)] * 2
+    has_mac = ["hardwareAddr" in c.get("interface", {}) for c in configs]
+    assert has_mac == [n < macs for n in range(2)]
+
+
+@pytest.mark.needs_root
+@pytest.mark.parametrize("parent, is_available", [("pf[01]", True), ("pf0", False)])
+def test_network_of_bonds_is_available_with_two_ports(adapter_node, parent, is_available):
+    node = adapter_node
+    for name in "pf0", "pf1":
+        node.simulation.add("mlx5", name, 2)
+    network = {"name": "lan", "type": "sriov", "parent": parent, "parameters": bond()}
+    node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
+    node.start_daemons("netnsd", "dmgr-sriov")
+    (pool,) = json.loads(node.statctl("pools", "-o", "json"))["pools"]
+    why = pool.get("whyUnavailable")
+    assert not why if is_available else "functions of the same port" in why
+
+
+def test_check_accepts_a_network_of_bonds():
+    network = {"name": "lan", "type": "sriov", "parent": "ens[12]f0", "parameters": bond()}
+    command = [BUILD / "statctl", "check", "--strict", "-"]
+    subprocess.run(command, input=json.dumps({"networks": [network]}), text=True, check=True)
