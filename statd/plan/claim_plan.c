@@ -20,6 +20,7 @@
 #include "statd/plan/claim_identity.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/plan/claim_limits.h"
+#include "statd/plan/claim_mac.h"
 #include "statd/plan/claim_names.h"
 #include "statd/slices/filtered_offers.h"
 #include "statd/tables/overlap.h"
@@ -493,7 +494,8 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 		check_no_overlap(m, at, row->device, err) < 0 ||
 		capacity_check(m->tables, m->plan, at, row->device, err) < 0)
 		return -1;
-	if (settle_item(m, item, row->device, err) < 0 || check_name(m, at, err) < 0)
+	if (settle_item(m, item, row->device, err) < 0 || check_name(m, at, err) < 0 ||
+		plan_check_mac(m->plan, m->tables, item, row->device, err) < 0)
 		return -1;
 	return check_beside(m, at, err);
 }
