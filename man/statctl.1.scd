@@ -321,6 +321,7 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	  pool nor a default route.
 	- A pool or network has _defaultRoute_, but no router for that route.
 	- A route to another subnet gets no gateway, and does not have _scope: 253_.
+	- A VF has _interface.allMulticast_ or _interface.promiscuous_, but not _vf.trust_.
 
 *plan* _FILE_
 	Shows what the networks in _FILE_ would do, and changes nothing. _FILE_ has the values of the

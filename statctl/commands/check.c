@@ -23,6 +23,7 @@
 #include "statctl/check/node_groups.h"
 #include "statctl/check/policy.h"
 #include "statctl/check/route_warnings.h"
+#include "statctl/check/trust_warnings.h"
 #include "statctl/check/words.h"
 #include "statctl/planning/cluster_plan.h"
 #include "statd/claims/claim_form.h"
@@ -474,6 +475,9 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 		if (i < n_pools || !awaits_annotation(spec, &config.spec.networks.v[i - n_pools], &config.spec.pools.pools.v[i]))
 			warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools,
 				": a pod that sets no parameters of its own would not start", pool_why_refusing(&config, &examples, &config.spec.pools.pools.v[i]), warnings);
+	for (size_t i = 0; i < config.spec.pools.pools.n; i++)
+		warn_of_pool(doc, object, i < n_pools ? "pools" : "networks", i < n_pools ? i : i - n_pools, ".parameters",
+			pool_why_untrusted(&examples, &config.spec.pools.pools.v[i]), warnings);
 	for (const char *const *list = (const char *const[]){"addressPools", "networks", NULL}; *list; list++)
 		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list))
 			if (json_is_object(json_object_get(entry, "ipam")) &&
@@ -685,8 +689,10 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 	if (strcmp(o->kind, "DeviceClass") == 0)
 		check_class_pool(c, doc, o->path, &warnings);
 	strlist_add_all(&warnings, &examined.warnings);
-	if (is_claim && mistakes.n == 0)
+	if (is_claim && mistakes.n == 0) {
 		address_warnings_find(&c->addresses, doc, default_namespace(c), &examined, &warnings);
+		trust_warnings_find(doc, &examined, &warnings);
+	}
 	report(c, doc, o, &mistakes, &warnings, &examined);
 	c->is_refused |= mistakes.n > 0;
 	if (c->request->format == OUTPUT_TABLE || prints_objects(c))
