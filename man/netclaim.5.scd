@@ -1287,8 +1287,8 @@ _rxQueue.allTraffic_ (boolean)
 
 _rxQueue.requireZeroCopy_ (boolean)
 	With _true_, the pod starts only if the NIC is ready for zero-copy receive with io\_uring: the queue is
-	leased, headers are split, and there is no XDP program. Whether the pod can use io\_uring is not
-	checked. The default is _false_.
+	leased, headers are split, and there is no XDP program. The claim's status reports a pod network or a
+	kernel that prevents it. The default is _false_.
 
 _driver_ (text)
 	With _vfio-pci_, the VF or whole NIC is bound to that driver for the claim, if its pool allows that. By
@@ -1348,6 +1348,10 @@ _hardwareAddr_ (text)
 	It cannot be a multicast address. For a VF the address is also set at the VF's port, even if the VF has
 	no interface.
 
+	A pod does not start while another pod has this address on the same parent or port, and in the
+	same VLAN. That also applies to _vf.mac_, and between a VF and an interface whose parent is its PF.
+	Two VFs without _vlan_ count as in the same VLAN only if they are in the same pool.
+
 _stableMAC_ (boolean)
 	With _true_, netclaim derives the MAC address from the names of pod and claim, so that it is the same on
 	any node. The default is _false_, but most networks turn it on.
@@ -1362,7 +1366,7 @@ _stableMAC_ (boolean)
 	pod's name. For any other claim, the owner is the claim's own name, whichever pod uses it. For commands
 	and services on a host, see *netclaim-run*(1).
 
-	The members of a bond have the address of the first member. A claim waits while another claim on the
+	A bond has one such address, that of its first member. A claim waits while another claim on the
 	node has its MAC address. An ipvlan interface keeps the MAC address of its parent, and uses the derived
 	address only in its DHCP messages; without DHCP the parameter is refused for an ipvlan.
 
@@ -2118,10 +2122,16 @@ _downdelay_ (integer, 0 to 600000)
 
 _failOverMac_ (integer, 0 to 2)
 	For _active-backup_. With 0, all members get the bond's MAC address. With 1, the bond takes that of the
-	active member. With 2, the active member gets the bond's. The default is 1 if a member is a VF and
-	neither _interface.hardwareAddr_ nor _interface.stableMAC_ is set, otherwise 0.
+	active member. With 2, the active member gets the bond's. The default is 1 if a member is a VF and the
+	bond needs no fixed MAC address, otherwise 0.
 
-	With 1, _neighbors_ are refused.
+	A bond needs a fixed MAC address if it has _interface.hardwareAddr_, or _interface.stableMAC_ from
+	the claim. It also does with _interface.stableMAC_ from its class alone. With _interface.stableMAC_
+	from its network or pool, it needs one only for DHCP, SLAAC, _neighbors_, _macSpoofCheck_ or
+	_allSlavesActive: 1_.
+
+	With 1, only the first member gets the address of _interface.stableMAC_, and _neighbors_ are
+	refused.
 
 _xmitHashPolicy_ (_layer2_, _layer3+4_, _layer2+3_, _encap2+3_, _encap3+4_ or _vlan+srcmac_)
 	The headers that choose the member. The default is _layer2_.
@@ -2132,7 +2142,8 @@ _lacpRate_ (_slow_ or _fast_)
 	For _802.3ad_: how often the switch is asked to send LACP. The default is _slow_.
 
 _allSlavesActive_ (integer, 0 to 1)
-	With 1, frames that arrive on inactive members are delivered, too. The default is 0.
+	With 1, frames that arrive on inactive members are delivered, too. The default is 1 for _active-backup_
+	if a member is a VF and the members have one MAC address, otherwise 0.
 
 _tlbDynamicLb_ (integer, 0 to 1)
 	For _balance-tlb_. With 1, the default, flows are distributed by load, and with 0 by their hash.

@@ -61,8 +61,8 @@ PARAMETERS_OF(queue_fields){
 		REC_BOOL(struct queue_options, require_zero_copy, "requireZeroCopy",
 			REC_OPTIONAL,
 			"With `true`, the pod starts only if the NIC is ready for zero-copy receive with "
-			"io_uring: the queue is leased, headers are split, and there is no XDP program. Whether "
-			"the pod can use io_uring is not checked. The default is `false`.")),
+			"io_uring: the queue is leased, headers are split, and there is no XDP program. The "
+			"claim's status reports a pod network or a kernel that prevents it. The default is `false`.")),
 };
 REC_DESC(rec_queue_options, struct queue_options, "rxQueue", queue_fields, NULL,
 	"what a receive queue gets");
