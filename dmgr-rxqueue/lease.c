@@ -185,6 +185,8 @@ static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, c
 	if (rc >= 0 && zero_copy_is_wanted(r, d, &l->adapter) &&
 		zero_copy_check(r, &l->adapter, rc == 2 ? err->message : NULL, &missing) < 0)
 		*err = missing;
+	else if ((rc == 0 || rc == 1) && config_queue(config)->require_zero_copy.v)
+		(void)zero_copy_check_pod(r, l->pod_id, err);
 	return rc == 2 && (l->has_ended || needs_lease) ? -1 : rc;
 }
 

@@ -4,7 +4,7 @@
 
 int main(int argc, char **argv)
 {
-	struct rxqueue rxqueue = {.links_fd = -1, .channels_fd = -1, .sys_fd = -1};
+	struct rxqueue rxqueue = {.links_fd = -1, .channels_fd = -1, .sys_fd = -1, .io_uring_fd = -1};
 	int status;
 
 	if (argc > 1 && str_equal(argv[1], "selftest"))

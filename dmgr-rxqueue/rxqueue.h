@@ -43,6 +43,7 @@ struct rxqueue {
 	int links_fd;    /* reports changes of links */
 	int channels_fd; /* and of their queues and RSS tables */
 	int sys_fd;      /* sysfs */
+	int io_uring_fd; /* the sysctl kernel.io_uring_disabled; -1: the kernel lacks it */
 };
 
 extern const struct manager_ops rxqueue_ops; /* ctx is a struct rxqueue */

@@ -32,6 +32,7 @@ static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 	r->sys_fd = pci_open(sysfs_root, err);
 	if (r->sys_fd < 0)
 		return err_wrap(err, "--sysfs-root");
+	zero_copy_open(r);
 	r->links_fd = link_reports_open(false, err);
 	if (manager_watch(&r->host, r->links_fd, err) < 0 || queues_open(&r->queues, err) < 0)
 		return -1;
@@ -69,6 +70,7 @@ void rxqueue_fini(struct rxqueue *r)
 	close_fd(&r->links_fd);
 	close_fd(&r->channels_fd);
 	close_fd(&r->sys_fd);
+	close_fd(&r->io_uring_fd);
 }
 
 /* --- shares ------------------------------------------------------------------------------- */

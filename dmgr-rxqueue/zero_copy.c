@@ -2,10 +2,16 @@
 /* The conditions are those of __netif_mp_open_rxq(), net/core/netdev_rx_queue.c. */
 #include "dmgr-rxqueue/zero_copy.h"
 
+#include <fcntl.h>
 #include <linux/ethtool_netlink.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "dmgr-rxqueue/split.h"
+
+#define IO_URING_SYSCTL "/proc/sys/kernel/io_uring_disabled"
+
+/* --- the adapter -------------------------------------------------------------------------- */
 
 /* The kernel shows it only by refusing a lease. These have queue_mgmt_ops in Linux 7.3; a lease is tried with others too. */
 bool driver_leases(const struct rxqueue *r, const char *driver)
@@ -81,4 +87,77 @@ int zero_copy_check(
 		return 0;
 	text = strlist_join(&missing, "; ");
 	return err_set(err, ERR_INVALID, "no zero-copy receive on %s: %s", link->name, text);
+}
+
+/* --- the node and the pod's network ------------------------------------------------------- */
+
+void zero_copy_open(struct rxqueue *r)
+{
+	r->io_uring_fd = open(IO_URING_SYSCTL, O_RDONLY | O_CLOEXEC);
+}
+
+/* With the value 1 it depends on the container's groups and capabilities. */
+static const char *why_no_io_uring(const struct rxqueue *r)
+{
+	char value;
+
+	if (r->io_uring_fd < 0)
+		return "the node's kernel has no io_uring (CONFIG_IO_URING)";
+	if (pread(r->io_uring_fd, &value, 1, 0) == 1 && value == '2')
+		return "the node's sysctl kernel.io_uring_disabled is 2: set it to 0";
+	return NULL;
+}
+
+/* A link by which the pod's network, not a claim, connects the pod to the node. */
+static bool is_link_to_node(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link->far_lower && !str_has_prefix(link->alias, LINK_MARK_PREFIX) &&
+	       (str_equal(link->kind, "veth") || str_equal(link->kind, LINK_KIND_NETKIT));
+}
+
+static bool is_on_bridge(struct nl *host, const struct link_info *in_pod)
+{
+	cleanup_link_info struct link_info peer = {0}, master = {0};
+	struct err unknown;
+
+	return nl_link_get_by_index(host, (int)in_pod->far_lower, &peer, &unknown) == 0 &&
+	       peer.master &&
+	       nl_link_get_by_index(host, (int)peer.master, &master, &unknown) == 0 &&
+	       str_equal(master.kind, "bridge");
+}
+
+/* Returns the kind of device that drops the pod's data, or NULL. The kernel cannot read a payload in the pod's buffers, and
+ * of the virtual devices only netkit transmits such a packet (validate_xmit_unreadable_skb(), net/core/dev.c). */
+static const char *find_dropping_device(struct nl *host, int netns_id)
+{
+	cleanup_link_list struct link_list links = {0};
+	const char *kind = NULL;
+	struct err unknown;
+
+	nl_look_into(host, netns_id);
+	(void)nl_link_find_all(host, is_link_to_node, NULL, &links, &unknown);
+	nl_look_back(host);
+	LIST_FOR_EACH (const struct link_info, link, &links) {
+		if (str_equal(link->kind, "veth"))
+			kind = "veth";
+		else if (is_on_bridge(host, link))
+			kind = "bridge";
+		else
+			return NULL;
+	}
+	return kind;
+}
+
+int zero_copy_check_pod(struct rxqueue *r, int netns_id, struct err *err)
+{
+	const char *why = why_no_io_uring(r), *kind;
+
+	if (why)
+		return err_set(err, ERR_INVALID, "no zero-copy receive: %s", why);
+	kind = find_dropping_device(&r->host.nl, netns_id);
+	if (!kind)
+		return 0;
+	return err_set(err, ERR_INVALID,
+		"no zero-copy receive: the pod network uses a %s, which drops the data unless a tc program on the adapter calls bpf_redirect_peer(): use a pod network that routes to netkit devices",
+		kind);
 }

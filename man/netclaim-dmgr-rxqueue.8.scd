@@ -94,17 +94,20 @@ _virtualQueueID_ is 1 until a lease gives the queue another number.
 
 With io\_uring, the program uses the netkit device only to register its buffers. The packets of
 its TCP connection still reach the pod through _eth0_. The kernel cannot read a payload that is
-in these buffers, so it drops the packet if the path goes through a veth or a bridge. According
-to the kernel's source, zero-copy receive:
+in these buffers, so it drops the packet if the path goes through a veth or a bridge.
+Zero-copy receive:
 
-- works if a tc program on the NIC calls _bpf\_redirect\_peer()_ to a netkit device;
-- should work if that program redirects to a veth, and the claim has _rxQueue.netkit_;
-- should work from Linux 7.2 on if the node routes packets to a netkit device;
-- fails if the node routes or bridges packets to a veth.
+- works from Linux 7.2 on if the node routes packets to a netkit device;
+- fails if the node routes packets to a veth or a bridge;
+- works according to the kernel's source if a tc program on the NIC calls
+  _bpf\_redirect\_peer()_. For a veth, the claim then needs _rxQueue.netkit_. netclaim provides no
+  such program.
 
-netclaim provides no such tc program. It does not check the pod network, the container's
-capabilities and seccomp profile, the kernel's option _CONFIG\_IO\_URING\_ZCRX_, or the sysctl
-_kernel.io\_uring\_disabled_.
+With _rxQueue.requireZeroCopy_, the claim's condition _Ready_ and the Event _AttachIncomplete_
+report a pod network with a veth or a bridge. They also report a kernel without io\_uring, and the
+value 2 of the sysctl _kernel.io\_uring\_disabled_. The pod starts in these cases. netclaim does
+not check tc programs, the kernel's version and its option _CONFIG\_IO\_URING\_ZCRX_, or the
+container's capabilities and seccomp profile.
 
 # LOST AND IMPAIRED QUEUES
 

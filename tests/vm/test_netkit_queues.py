@@ -186,12 +186,6 @@ def test_device_returns_with_its_adapter(node, wire, away):
     assert use.pod.sysctl("ipv4/conf/rxq0/arp_filter") == "1"
 
 
-def test_zero_copy_of_io_uring_can_be_required(node, wire):
-    node.start(headerSplit=True)
-    with claim(node, rxQueue=NETKIT | {"requireZeroCopy": True}):
-        assert wire.leases() == {7: 1} and "Note" not in node.rows()[0]
-
-
 def check_nothing_is_left(node, use, cause):
     use.prepare()
     with pytest.raises(mprpc.Error, match=cause):

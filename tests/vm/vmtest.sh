@@ -59,7 +59,7 @@ else
 	[ -z "$must_simulate" ] || exit $status
 fi
 # the cache may serve several checkouts, each with an init of its own
-sum=$( (cat "$here"/{init,mkinitramfs.sh,vmtest.sh} "$root/bin/busybox" && echo "${modules[@]}") | cksum | cut -d' ' -f1)
+sum=$( (cat "$here"/{init,mkinitramfs.sh,netdevsim_split.c,vmtest.sh} "$root/bin/busybox" && echo "${modules[@]}") | cksum | cut -d' ' -f1)
 initrd=$dir/initrd.$sum-$(cat "$dir/version").cpio
 if [ ! -s "$initrd" ]; then
 	say "making the initramfs ..."

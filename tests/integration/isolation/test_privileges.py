@@ -36,7 +36,7 @@ MORE = {
     "netnsd": {"/proc/sys/net", "/proc/self/net", "net"},
     "dmgr-dummy": {"netlink", "net"},
     "dmgr-sriov": {"netlink", "net", "sysfs"},
-    "dmgr-rxqueue": {"netlink", "net", "sysfs"},
+    "dmgr-rxqueue": {"netlink", "net", "sysfs", *filter(os.path.exists, ["/proc/sys/kernel/io_uring_disabled"])},
     "dmgr-macvlan": {"netlink", "net", "sysfs"},
     "ipam-cni": {"ipam"},
     "ipam-dhcp": set(),
