@@ -1350,7 +1350,7 @@ _hardwareAddr_ (text)
 
 	A pod does not start while another pod has this address on the same parent or port, and in the
 	same VLAN. That also applies to _vf.mac_, and between a VF and an interface whose parent is its PF.
-	Two VFs without _vlan_ count as in the same VLAN only if they are in the same pool.
+	Two VFs without _vlan_ count as in the same VLAN only if they have the same pool or _vfPool_.
 
 _stableMAC_ (boolean)
 	With _true_, netclaim derives the MAC address from the names of pod and claim, so that it is the same on

@@ -13,7 +13,7 @@
 struct station {
 	const struct device *device;
 	const struct device_config *config;
-	const char *pool;
+	const struct pool *pool; /* NULL: none */
 };
 
 /* The name of the PF's device; NULL if it is unknown. A parent may be a VF itself. */
@@ -33,12 +33,12 @@ static bool has_service_tag(const struct device_config *config)
 }
 
 /* A VF whose claim has no `vlan` stays in the VLAN that an administrator may have given it. Only
- * the VFs of one pool are interchangeable, and so known to be in the same one. */
+ * the VFs of one pool or vfPool are interchangeable, and so known to be in the same one. */
 static bool is_same_vlan(const struct station *a, const struct station *b)
 {
 	if (a->device->part_of && b->device->part_of && !a->config->vlan.set &&
 		!b->config->vlan.set)
-		return str_equal(a->pool, b->pool);
+		return a->pool == b->pool || pools_have_same_devices(a->pool, b->pool);
 	return a->config->vlan.v == b->config->vlan.v &&
 	       has_service_tag(a->config) == has_service_tag(b->config);
 }
@@ -60,22 +60,31 @@ static bool row_has_mac(const struct alloc_row *row, const char *mac)
 	return own && strcasecmp(own, mac) == 0;
 }
 
-int plan_check_mac(const struct plan *plan, const struct tables *tables,
-	const struct plan_item *item, const struct device *device, struct err *err)
+static const struct pool *pool_named(const struct plan_rules *rules, const char *name)
+{
+	return rules->pools && name ? pool_find(rules->pools, name) : NULL;
+}
+
+int plan_check_mac(const struct plan *plan, const struct plan_rules *rules,
+	const struct tables *tables, const struct plan_item *item, const struct device *device,
+	struct err *err)
 {
 	static const struct device_config no_config;
-	const struct station own = {device, &item->config, item->logical_pool};
+	const struct station own = {
+		device, &item->config, pool_named(rules, item->logical_pool)};
 	const char *mac = config_mac(&item->config);
 
 	if (!mac)
 		return 0;
 	FOR_EACH_ALLOC_ROW (row, tables) {
-		const struct station other = {row->prepared,
-			row->config ? row->config : &no_config, row->logical_pool};
+		struct station other = {
+			row->prepared, row->config ? row->config : &no_config, NULL};
 
 		if (str_equal(row->claim_uid, plan->claim->metadata->uid) ||
-			str_equal(row->pod_uid, plan->pod_uid) || !row_has_mac(row, mac) ||
-			!is_same_segment(tables, &own, &other))
+			str_equal(row->pod_uid, plan->pod_uid) || !row_has_mac(row, mac))
+			continue;
+		other.pool = pool_named(rules, row->logical_pool);
+		if (!is_same_segment(tables, &own, &other))
 			continue;
 		return err_set(err, row->unfinished.v ? ERR_BUSY : ERR_CONFLICT,
 			"another pod has the MAC address %s; a Deployment with a fixed MAC address needs the strategy Recreate (device %s of claim %s)",

@@ -495,7 +495,7 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 		capacity_check(m->tables, m->plan, at, row->device, err) < 0)
 		return -1;
 	if (settle_item(m, item, row->device, err) < 0 || check_name(m, at, err) < 0 ||
-		plan_check_mac(m->plan, m->tables, item, row->device, err) < 0)
+		plan_check_mac(m->plan, m->rules, m->tables, item, row->device, err) < 0)
 		return -1;
 	return check_beside(m, at, err);
 }

@@ -35,7 +35,7 @@ def test_second_pod_of_a_rolling_update_waits_for_the_first(adapter_node, world)
         wait_for(lambda: reaches(world.peer, address), 10, "an answer of the first pod")
         with pytest.raises(mprpc.Error, match=REFUSAL):
             new.prepare()
-        assert other.port.mac != MAC and reaches(world.peer, address)
+        assert other.port.mac.hex(":") != MAC and reaches(world.peer, address)
     with new:
         (address,) = addresses_of(new.pod)
         wait_for(lambda: reaches(world.peer, address), 10, "an answer of the second pod")
@@ -83,3 +83,17 @@ def test_only_one_port_and_vlan_is_refused(adapter_node):
     with node.use(held, {"podIfName": "net1"}) as use:
         own = use.pod.links()["net1"]["address"]
         assert is_refused(same_port, {"interface": {"hardwareAddr": own}})
+
+
+def test_networks_of_one_vf_pool_are_compared_by_their_vlans(adapter_node):
+    node = adapter_node
+    one, other = node.simulation.add("mlx5", "pf0", 2).functions
+    shared = {"type": "sriov", "parent": "pf0", "vfPool": "vfs"}
+    vlans = {"plain": {}, "untagged": {}, "tagged": {"vlan": 20}}
+    start(node, *({"name": name} | shared | vlan for name, vlan in vlans.items()))
+    node.start_daemons("netnsd", "dmgr-sriov")
+    with node.use(one, FIXED | {"pool": "plain"}):
+        with pytest.raises(mprpc.Error, match=REFUSAL):
+            node.use(other, FIXED | {"pool": "untagged"}).prepare()
+        with node.use(other, FIXED | {"pool": "tagged"}):
+            assert (other.port.mac.hex(":"), other.port.vlan[0]) == (MAC, 20)
