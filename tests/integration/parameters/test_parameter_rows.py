@@ -200,7 +200,13 @@ def test_check_statd_and_manager_agree(adapter_node, kind):
 
     refusals = {path: refusal_of_node(node, devices, every[path]) for path in every}
     refused = {path for path in every if refusals[path]}
-    reported = {path for path in every if in_pool[path]["mistakes"] or "warnings" in in_pool[path]}
+    reported = {
+        path
+        for path in every
+        if in_pool[path]["mistakes"]
+        # the node accepts what an untrusted VF ignores
+        or any("without trust" not in str(each) for each in in_pool[path].get("warnings", ()))
+    }
     assert {path: refusals[path] for path in refused ^ reported} == {}
     assert 0 < len(refused) < len(every)
 
