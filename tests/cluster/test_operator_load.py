@@ -33,7 +33,7 @@ def wait_quiet(netclaim, name):
     def look():
         status = [found.get("status", {}) for found in netclaim.cluster.items(f"/apis/cilium.io/v2alpha1/{CLUSTER_CONFIGS}")]
         return all(s.get("nodes", {}).get("updated") == N_NODES // N_CONFIGS and
-                   [c["reason"] for c in s["conditions"]] == ["Complete"] for s in status)
+                   {c["reason"] for c in s["conditions"]} == {"Complete"} for s in status)
     wait_for(lambda: updated(netclaim, name) == N_NODES, 300, "all NodeConfigs")
     wait_for(look, 60, "the status of all configurations")
 
