@@ -63,6 +63,8 @@ int sriov_configure(void *ctx, const void *config, struct err *err)
 		      ((sriov_config_needs_child(c) && !sriov_config_needs_child(&s->config)) ||
 			      (s->host.binds && !s->keeps_child));
 	s->keeps_child |= s->host.binds;
+	if (!rec_equal(manager_sriov.config, &s->config, config))
+		provisioner_forget_removals(s->provisioner);
 	rec_fini(manager_sriov.config, &s->config);
 	rec_copy(manager_sriov.config, &s->config, config);
 	return needs_child ? 1 : 0;

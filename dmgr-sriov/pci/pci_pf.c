@@ -3,7 +3,9 @@
  * behind a device of another bus. */
 #include "dmgr-sriov/pci/pci_pf.h"
 
+#include <fcntl.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #include "common/base/util.h"
 #include "common/netdev/sysfs/pci_link.h"
@@ -28,6 +30,14 @@ static int read_pf_numbers(int device, struct pci_pf *pf, struct err *err)
 	return sysfs_for_each_in(device, ".", DT_UNKNOWN, count_virtfn, &pf->num_vfs, err);
 }
 
+/* Each bind creates the link anew (driver_sysfs_add(), drivers/base/dd.c), and sysfs does not reuse inode numbers. */
+static uint64_t read_binding(int device)
+{
+	struct stat st;
+
+	return fstatat(device, "driver", &st, AT_SYMLINK_NOFOLLOW) == 0 ? st.st_ino : 0;
+}
+
 static int read_pf_at(int devices, const char *addr, struct pci_pf *ret, struct err *err)
 {
 	struct err none;
@@ -38,6 +48,7 @@ static int read_pf_at(int devices, const char *addr, struct pci_pf *ret, struct 
 	(void)snprintf(ret->addr, sizeof(ret->addr), "%s", addr);
 	pci_link_name(device, ret->name);
 	(void)sysfs_read_link(device, "driver", ret->driver, sizeof(ret->driver), &none);
+	ret->binding = read_binding(device);
 	if (read_pf_numbers(device, ret, err) == 0)
 		return 0;
 	if (sysfs_has(device, "sriov_totalvfs") && err->kind == ERR_NOT_FOUND)

@@ -12,6 +12,7 @@ struct pci_pf {
 	char name[IFNAMSIZ]; /* its link; "": none */
 	char driver[PCI_TEXT_SIZE];
 	unsigned total_vfs, num_vfs;
+	uint64_t binding; /* differs each time that a driver is bound; 0: none is */
 };
 
 int pci_pf_read(int sys_fd, const char *addr, struct pci_pf *ret, struct err *err);

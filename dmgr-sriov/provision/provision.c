@@ -4,6 +4,10 @@
  * waits for a limited time; a later call reads the answer, and returns it. After a failure that call
  * does not retry at once, because other calls are waiting. When nothing is left to write the socket is
  * closed, and the child exits.
+ *
+ * A PF that loses its VFs and keeps its driver is left without them. A write of 0 to sriov_numvfs does that, and it
+ * is the first step to another number, another eswitch mode or new firmware, all of which new VFs would block. The exception
+ * is a PF that has not had the configured number yet: there the removal makes way for that number.
  */
 #include "dmgr-sriov/provision/provision.h"
 
@@ -19,9 +23,13 @@
 #include "dmgr-sriov/pci/pci_pf.h"
 #include "dmgr-sriov/provision/provision_child.h"
 
-struct vf_count {
-	char addr[PCI_ADDR_SIZE]; /* of the PF */
-	unsigned count;
+/* A PF that has had VFs. */
+struct known_pf {
+	char addr[PCI_ADDR_SIZE];
+	uint64_t binding;  /* of its driver at that time */
+	unsigned most_vfs; /* the highest number since they were created */
+	bool is_settled;   /* it has had the VFs of the present configuration */
+	bool is_emptied;   /* they were removed since */
 };
 
 struct provisioner {
@@ -32,7 +40,7 @@ struct provisioner {
 	bool is_news;           /* no call has returned it yet */
 	struct strmap failures; /* why the last try to create functions has failed, by address */
 	struct strlist logged;  /* texts; each is logged once */
-	struct REC_LIST(struct vf_count) most_vfs; /* the highest number seen on each PF */
+	struct REC_LIST(struct known_pf) pfs;
 };
 
 struct provisioner *provisioner_start(int sys_fd, const struct privileges *privileges, struct err *err)
@@ -49,7 +57,7 @@ void provisioner_end(struct provisioner *p)
 	close_fd(&p->fd);
 	strmap_fini(&p->failures);
 	strlist_fini(&p->logged);
-	free(p->most_vfs.v);
+	free(p->pfs.v);
 	free(p);
 }
 
@@ -61,6 +69,17 @@ bool provisioner_has_ended(const struct provisioner *p)
 int provisioner_fd(const struct provisioner *p)
 {
 	return p->fd;
+}
+
+bool provisioner_is_creating(const struct provisioner *p)
+{
+	return p && *p->pending.addr;
+}
+
+void provisioner_forget_removals(struct provisioner *p)
+{
+	LIST_FOR_EACH (struct known_pf, pf, &p->pfs)
+		pf->is_settled = false;
 }
 
 /* --- asking it ---------------------------------------------------------------------------- */
@@ -211,7 +230,7 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 {
 	cleanup_free char *text = NULL;
 
-	if (pf->num_vfs == iface->count || iface->any_count) {
+	if (pf->num_vfs == MIN(iface->count, pf->total_vfs) || iface->any_count) {
 		text = xasprintf("interface %s: has its %u virtual function%s already", iface->if_name,
 			pf->num_vfs, plural(pf->num_vfs));
 		tell(p, LOG_INFO, text);
@@ -221,34 +240,95 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 		return;
 	text = xasprintf(
 		"has %u virtual %s, not %u as "
-		"configured; to have them made anew, remove them while no pod uses one: "
-		"echo 0 > /sys/bus/pci/devices/%s/sriov_numvfs",
+		"configured; while no pod uses one, write 0 and then %u to "
+		"/sys/bus/pci/devices/%s/sriov_numvfs",
 		pf->num_vfs,
 		pf->num_vfs == 1 ? "function, which is left as it is" : "functions, which are left as they are",
-		iface->count, pf->addr);
+		iface->count, MIN(iface->count, pf->total_vfs), pf->addr);
 	note(p, notes, LOG_WARN, iface, "other-vf-count", text);
 }
 
-/* A driver removes its VFs one by one, so a lower number may be only a step on the way to none. */
-static void save_count(struct provisioner *p, const struct pci_pf *pf)
+static struct known_pf *remember(struct provisioner *p, const struct pci_pf *pf)
 {
-	struct vf_count *known = LIST_FIND(&p->most_vfs, addr, pf->addr);
-	struct vf_count now = {.count = pf->num_vfs};
+	struct known_pf added = {0};
 
-	memcpy(now.addr, pf->addr, sizeof(now.addr));
-	if (known)
-		known->count = MAX(known->count, now.count);
-	else
-		LIST_ADD(&p->most_vfs, now);
+	memcpy(added.addr, pf->addr, sizeof(added.addr));
+	if (!LIST_FIND(&p->pfs, addr, pf->addr))
+		LIST_ADD(&p->pfs, added);
+	return LIST_FIND(&p->pfs, addr, pf->addr);
+}
+
+/* A driver removes its VFs one by one, so a lower number may be only a step on the way to none. */
+static void see_functions(struct provisioner *p, const struct pci_pf *pf,
+	const struct provision_iface *iface, bool are_created)
+{
+	struct known_pf *known = remember(p, pf);
+	const bool are_new = are_created || known->is_emptied;
+
+	known->most_vfs = MAX(pf->num_vfs, are_new ? 0 : known->most_vfs);
+	known->binding = pf->binding;
+	known->is_emptied = false;
+	known->is_settled |= are_created || iface->any_count ||
+			     known->most_vfs == MIN(iface->count, pf->total_vfs);
 }
 
 /* With any_count, pods may have had more VFs than are configured, and each of them needs its VF back. */
 static unsigned count_to_create(
 	const struct provisioner *p, const struct pci_pf *pf, const struct provision_iface *iface)
 {
-	const struct vf_count *most = LIST_FIND(&p->most_vfs, addr, pf->addr);
+	const struct known_pf *known = LIST_FIND(&p->pfs, addr, pf->addr);
 
-	return MIN(MAX(iface->count, most && iface->any_count ? most->count : 0), pf->total_vfs);
+	return MIN(MAX(iface->count, known && iface->any_count ? known->most_vfs : 0), pf->total_vfs);
+}
+
+/* For a PF without VFs. A driver that is being unbound looks the same for a moment. */
+static bool note_removal(struct provisioner *p, const struct pci_pf *pf,
+	const struct provision_iface *iface, struct lacks *notes)
+{
+	struct known_pf *known = LIST_FIND(&p->pfs, addr, pf->addr);
+	cleanup_free char *text = NULL;
+
+	if (!known || !known->is_settled || known->binding != pf->binding)
+		return false;
+	known->is_emptied = true;
+	text = xasprintf(
+		"its virtual functions were removed, and netclaim creates them again only after a restart, a change of the configuration or a reload of the driver; to undo the removal: echo %u > /sys/bus/pci/devices/%s/sriov_numvfs",
+		count_to_create(p, pf, iface), pf->addr);
+	note(p, notes, LOG_WARN, iface, "vfs-removed", text);
+	return true;
+}
+
+static void note_limit(struct provisioner *p, const struct pci_pf *pf,
+	const struct provision_iface *iface, struct lacks *notes)
+{
+	cleanup_free char *text = NULL;
+
+	if (iface->count <= pf->total_vfs || (iface->any_count && pf->total_vfs > 0))
+		return;
+	text = xasprintf("can have at most %u virtual function%s, not %u%s", pf->total_vfs,
+		plural(pf->total_vfs), iface->count,
+		pf->total_vfs ? ", so netclaim creates no more than that" : "");
+	note(p, notes, pf->total_vfs ? LOG_WARN : LOG_ERROR, iface, "too-few-vfs", text);
+}
+
+static bool create(struct provisioner *p, int sys_fd, struct pci_pf *pf,
+	const struct provision_iface *iface, unsigned wait_ms, struct lacks *notes)
+{
+	struct err err = ERR_INIT;
+	struct pci_pf after;
+
+	if (ask(p, pf->addr, count_to_create(p, pf, iface), wait_ms, &err) < 0) {
+		note(p, notes, level_of(&err), iface, "vfs-not-created", err.message);
+		return false;
+	}
+	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual %s made", p->answer.count,
+		p->answer.count == 1 ? "function was" : "functions were");
+	if (pci_pf_read(sys_fd, pf->addr, &after, &err) == 0 && after.num_vfs > 0)
+		see_functions(p, &after, iface, true);
+	pf->num_vfs = p->answer.count;
+	if (pf->num_vfs != MIN(iface->count, pf->total_vfs))
+		leave_alone(p, pf, iface, notes);
+	return true;
 }
 
 /* Whether it is done. */
@@ -263,20 +343,18 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 		note(p, notes, LOG_ERROR, iface, "no-adapter", err.message);
 		return false;
 	}
-	if (iface->count > pf.total_vfs && !(iface->any_count && pf.total_vfs > 0)) {
-		(void)err_set(&err, ERR_INVALID,
-			"can have at most %u virtual function%s, not %u", pf.total_vfs, plural(pf.total_vfs),
-			iface->count);
-		note(p, notes, LOG_ERROR, iface, "too-few-vfs", err.message);
+	note_limit(p, &pf, iface, notes);
+	if (iface->count > 0 && pf.total_vfs == 0)
 		return false;
-	}
 	/* while they are being created there are some already */
-	if (pf.num_vfs > 0 && strcmp(p->pending.addr, pf.addr) != 0 && !has_news(p, pf.addr)) {
-		save_count(p, &pf);
+	if (strcmp(p->pending.addr, pf.addr) == 0 || has_news(p, pf.addr))
+		return iface->count == 0 || create(p, sys_fd, &pf, iface, wait_ms, notes);
+	if (pf.num_vfs > 0) {
+		see_functions(p, &pf, iface, false);
 		leave_alone(p, &pf, iface, notes);
 		return true;
 	}
-	if (iface->count == 0)
+	if (iface->count == 0 || note_removal(p, &pf, iface, notes))
 		return true;
 	if (iface->is_planned) {
 		const unsigned count = count_to_create(p, &pf, iface);
@@ -285,16 +363,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 			"%u VF%s would be created on %s", count, plural(count), name);
 		return true;
 	}
-	if (ask(p, pf.addr, count_to_create(p, &pf, iface), wait_ms, &err) < 0) {
-		note(p, notes, level_of(&err), iface, "vfs-not-created", err.message);
-		return false;
-	}
-	LOG(INFO, FIELDS(F("device", iface->if_name)), "%u virtual %s made", p->answer.count,
-		p->answer.count == 1 ? "function was" : "functions were");
-	pf.num_vfs = p->answer.count;
-	if (pf.num_vfs != iface->count)
-		leave_alone(p, &pf, iface, notes);
-	return true;
+	return create(p, sys_fd, &pf, iface, wait_ms, notes);
 }
 
 int provision(struct provisioner *p, int sys_fd, const struct provision_iface *ifaces, size_t n,

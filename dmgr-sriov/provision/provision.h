@@ -40,6 +40,11 @@ int provisioner_fd(const struct provisioner *p);
 /* Reads from it without waiting. Returns whether provision() has something to continue with. */
 bool provisioner_woken(struct provisioner *p);
 
+/* Whether a driver is creating functions. p may be NULL. */
+bool provisioner_is_creating(const struct provisioner *p);
+/* For a changed configuration: the next provision() also creates functions that somebody has removed. */
+void provisioner_forget_removals(struct provisioner *p);
+
 /* Creates the configured functions, and waits at most wait_ms for a driver. Adds a note for each
  * interface that is not as configured. Returns 0 when all is done; the child has then ended, unless
  * keep_child. Returns 1 if the next call must continue. */

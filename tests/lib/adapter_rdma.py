@@ -42,6 +42,7 @@ class Device:
     name: str
     guid: int
     protocol: str
+    uverbs: int
 
 
 class Rdma:
@@ -100,10 +101,12 @@ class Rdma:
         taken = {device.name for device in self.devices.values()}
         name = next(n for number in itertools.count() if (n := f"mlx5_{number}") not in taken)
         protocol = "ib" if cable.adapter.driver.is_infiniband else "roce"
-        device = self.devices[cable.address] = Device(next(self.indexes), name, guid, protocol)
+        used = {device.uverbs for device in self.devices.values()}
+        uverbs = next(number for number in itertools.count() if number not in used)
+        self.devices[cable.address] = Device(next(self.indexes), name, guid, protocol, uverbs)
         files = {
             f"infiniband/{name}/node_guid": guid.to_bytes(8, "big").hex(":", 2),
-            f"infiniband_verbs/uverbs{device.index}/ibdev": name,
+            f"infiniband_verbs/uverbs{uverbs}/ibdev": name,
         }
         self.tree.set(cable.address, **files)
 
@@ -116,6 +119,9 @@ class Rdma:
             self.guids_of_macs.pop(address, None)
         if action == "bind" and address in functions and functions[address].driver == "mlx5_core":
             self._start(functions[address])
+        for adapter in self.adapters:
+            if action == "bind" and address == adapter.address:
+                self._create(adapter, guid_of_mac(adapter.mac))
         self._uevent(action, subsystem, address)
 
     # --- netlink

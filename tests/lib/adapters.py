@@ -12,6 +12,7 @@ like an adapter to the program, and adapter_drivers.py has what each driver does
 
 import dataclasses
 import itertools
+import shutil
 import socket
 import time
 
@@ -129,7 +130,8 @@ class Function(Cable):
         self.is_open = False  # by a process, through vfio-pci
         self.representor_cable = None  # in switchdev mode
         self.guid = 0  # that its driver has started with
-        self.group = self.far_index - FIRST_FAR_INDEX
+        # functions that are created again in the same order get the same groups
+        self.group = adapter.groups.setdefault(index, self.far_index - FIRST_FAR_INDEX)
         mac = self.mac if driver.learns_mac else NO_MAC
         self.port = Port(mac=mac, spoof_check=driver.spoof_check_at_first)
 
@@ -153,6 +155,9 @@ class Function(Cable):
             if self.exists:
                 self.unplug()
             self.driver = driver
+            self.simulation.vfio.remove(self)
+            if driver == "vfio-pci":
+                self.simulation.vfio.add(self)
             self.simulation.tree.bind(self.address, driver)
             self.simulation.uevent("bind" if driver else "unbind", "pci", self.address)
 
@@ -186,6 +191,7 @@ class Adapter(Cable):
         self.simulation, self.driver = simulation, driver
         super().__init__(self, address, name)
         self.functions = []
+        self.groups = {}  # of the IOMMU, by the index of a function
         self.reset_until = 0
         self.has_trained = True  # its wire, which a real port needs seconds for when it comes up
         self.is_creating = False  # a write to sriov_numvfs holds the device's lock
@@ -229,6 +235,7 @@ class Adapter(Cable):
     def remove_function(self, function):
         """As a write of 0 to sriov_numvfs does."""
         with self.simulation.lock:
+            self.simulation.vfio.remove(function)
             if function.exists:
                 function.unplug()
             if representor := function.representor_cable:
@@ -240,6 +247,48 @@ class Adapter(Cable):
             self.simulation.tree.set(self.address, sriov_numvfs=len(self.functions))
             self.simulation.uevent("remove", "pci", function.address)
 
+    def remove_functions(self):
+        with self.simulation.lock:
+            for function in self.functions[::-1]:
+                self.remove_function(function)
+
+    def reload(self):
+        """Its driver is unbound, which removes the functions, and bound again."""
+        with self.simulation.lock:
+            self.remove_functions()
+            tree = self.simulation.tree
+            # sysfs reuses no inode number; this file system would
+            (tree.dir(self.address) / "driver").rename(tree.path / f"unbound-{time.time_ns()}")
+            tree.bind(self.address, self.driver.pf_driver)
+            self.simulation.uevent("bind", "pci", self.address)
+
+
+class VfioFiles:
+    """Each bind to vfio-pci takes the lowest free number: ida_alloc_max(), drivers/vfio."""
+
+    def __init__(self, tree):
+        self.tree = tree
+        self.numbers = {}  # by function
+        self.pinned = set()  # by the open file of a group that is gone; sysfs lacks them
+        self.history = []  # (number, PCI address) of each bind
+        self._directories = {}
+
+    def add(self, function):
+        used = {*self.numbers.values(), *self.pinned}
+        number = self.numbers[function] = next(n for n in itertools.count() if n not in used)
+        self.history.append((number, function.address))
+        device = self.tree.dir(function.address)
+        directories = self._directories[function] = [device / f"vfio-dev/vfio{number}"]
+        if (group := device / "iommu_group").is_symlink():
+            directories.append(self.tree.path / "devices/virtual/vfio" / group.readlink().name)
+        for directory in directories:
+            self.tree.write(directory / "dev", f"511:{number}")
+
+    def remove(self, function):
+        self.numbers.pop(function, None)
+        for directory in self._directories.pop(function, ()):
+            shutil.rmtree(directory)
+
 
 class Simulation:
     def __init__(self, directory, node, wire):
@@ -247,6 +296,7 @@ class Simulation:
         self.tree = SysfsTree(directory / "sys")
         self.tree.write("bus/pci/drivers_probe", "")
         self.tree.write("bus/pci/drivers/vfio-pci/unbind", "")
+        self.vfio = VfioFiles(self.tree)
         self.adapters = []
         self.cables = {}  # by the index of the far end
         self.far_indexes = itertools.count(FIRST_FAR_INDEX)

@@ -280,8 +280,8 @@ START_TEST(what_is_there_is_left_alone)
 	ck_assert_uint_eq(notes.n, 0);
 	ck_assert_int_eq(ask_one("pf0", 1, WAIT_MS), 0);
 	assert_one_note("interface pf0: has 2 virtual functions, which are left as they are, "
-			"not 1 as configured; to have them made anew, remove them while no "
-			"pod uses one: echo 0 > /sys/bus/pci/devices/" PF0
+			"not 1 as configured; while no pod uses one, write 0 and then 1 to "
+			"/sys/bus/pci/devices/" PF0
 			"/sriov_numvfs");
 	ck_assert_int_eq(ask_one("pf0", 0, WAIT_MS), 0);
 	ck_assert_uint_eq(notes.n, 0);
@@ -312,6 +312,7 @@ START_TEST(lost_functions_return)
 		ck_assert_int_eq(unlinkat(sys_fd, link, 0), 0);
 	}
 	put(PF0, "sriov_numvfs", "0\n");
+	ck_assert_int_eq(symlinkat("igb", sys_fd, "bus/pci/devices/" PF0 "/driver"), 0);
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 0);
 	ck_assert_uint_eq(notes.n, 0);
 	assert_num_vfs(PF0, reloads[_i].created);
@@ -324,7 +325,7 @@ static const struct {
 	unsigned count;
 	const char *note;
 } refused[] = {
-	{"pf0", 5, "interface pf0: can have at most 4 virtual functions, not 5"},
+	{"pf0", 5, "interface pf0: can have at most 0 virtual functions, not 5"},
 	{"pf9", 1, "interface pf9: no PCI device has a link of this name"},
 	{"eth0", 1, "interface eth0: its device " PLAIN " has no SR-IOV capability, or the kernel lacks CONFIG_PCI_IOV"},
 };
@@ -336,6 +337,7 @@ START_TEST(interface_is_refused)
 		{.if_name = "pf1", .count = 2}, {.if_name = refused[_i].if_name, .count = refused[_i].count}, {.if_name = "pf0", .count = 3}};
 	const size_t n = strcmp(refused[_i].if_name, "pf0") == 0 ? 2 : 3;
 
+	put(PF0, "sriov_totalvfs", n == 3 ? "4\n" : "0\n");
 	start();
 	ck_assert_int_eq(ask(ifaces, n, WAIT_MS), 1);
 	assert_one_note(refused[_i].note);
@@ -350,6 +352,7 @@ START_TEST(all_that_is_wrong_is_told)
 	const struct provision_iface ifaces[] = {{.if_name = "pf9", .count = 1}, {.if_name = "pf1", .count = 1}, {.if_name = "pf0", .count = 5}};
 
 	put_two_functions(PF1);
+	put(PF0, "sriov_totalvfs", "0\n");
 	start();
 	ck_assert_int_eq(ask(ifaces, ARRAY_SIZE(ifaces), WAIT_MS), 1);
 	ck_assert_uint_eq(notes.n, 3);
@@ -656,12 +659,12 @@ START_TEST(each_problem_is_logged_once)
 	log_init("test", LOG_INFO);
 	(void)dup2(log, STDERR_FILENO);
 	for (int i = 0; i < 3; i++)
-		(void)ask_one("pf0", 5, WAIT_MS);
+		(void)ask_one("pf9", 1, WAIT_MS);
 	(void)ask_one("pf0", 1, WAIT_MS);
 	(void)dup2(stderr_fd, STDERR_FILENO);
 	(void)close(stderr_fd);
 	log_init("test", LOG_ERROR);
-	ck_assert_uint_eq(count_in_log(log, refused[0].note), 1);
+	ck_assert_uint_eq(count_in_log(log, refused[1].note), 1);
 	ck_assert_uint_eq(count_in_log(log, "1 virtual function was made"), 1);
 }
 END_TEST

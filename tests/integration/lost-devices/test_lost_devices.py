@@ -429,7 +429,7 @@ def test_functions_return_when_their_port_has_lost_them(adapter_node):
     wait_for(lambda: node.rows(nc.DEVICES), 15, "the function")
     (function,) = adapter.functions
     with node.use(function, LINK) as use:
-        adapter.remove_function(function)
+        adapter.reload()
         wait_for(lambda: "net1" in use.pod.ip("-4 address"), 15, "the pod's new interface")
         wait_ready(use)
         (new,) = adapter.functions
@@ -441,8 +441,7 @@ def test_functions_beyond_the_configured_number_return(adapter_node):
     adapter = node.simulation.add("ice", "port0", 3)
     node.start(ifaces=[{"ifName": "port0", "vfCount": 1, "anyCount": True}])
     with node.use(adapter.functions[2], LINK) as use:
-        for function in adapter.functions[::-1]:
-            adapter.remove_function(function)
+        adapter.reload()
         wait_for(lambda: "net1" in use.pod.ip("-4 address"), 15, "the pod's new interface")
         wait_ready(use)
         assert [function.port.vlan[0] for function in adapter.functions] == [0, 0, 100]

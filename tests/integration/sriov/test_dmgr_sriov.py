@@ -664,7 +664,7 @@ def test_functions_are_made(statd, start, tree):
     assert tree.num_vfs("0000:02:00.0") == 4 and tree.num_vfs(PF) == 3
     assert statd.notes[0] == "interface pf9: no PCI device has a link of this name"
     assert statd.notes[1].startswith("interface pf0: has 3 virtual functions, which are left as they are, not 2")
-    assert f"echo 0 > /sys/bus/pci/devices/{PF}/sriov_numvfs" in statd.notes[1] and len(statd.notes) == 2
+    assert f"write 0 and then 2 to /sys/bus/pci/devices/{PF}/sriov_numvfs" in statd.notes[1] and len(statd.notes) == 2
     assert len(children_of(process.pid)) == 1
     tree.pf("0000:04:00.0", "pf9", total=1)
     tree.vf("0000:02:00.0", 0, "0000:02:00.1", driver="vfio-pci")  # the write has created no function here
@@ -695,10 +695,9 @@ def test_changed_configuration_with_work_for_the_child(statd, start, tree):
 
 def test_killed_child_is_told(statd, start, tree):
     tree.pf("0000:02:00.0", "pf1", total=4)
-    statd.config["ifaces"] = [{"ifName": "pf1", "vfCount": 5}]
+    statd.config["ifaces"] = [{"ifName": "pf9", "vfCount": 1}]
     process = start()
     statd.serve()
-    assert statd.notes == ["interface pf1: can have at most 4 virtual functions, not 5"]
     child, = children_of(process.pid)
     subprocess.run(["kill", "-9", str(child)], check=True)
     wait_for(lambda: not children_of(process.pid), what="the end of the child")
