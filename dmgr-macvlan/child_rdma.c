@@ -6,6 +6,7 @@
  */
 #include "dmgr-macvlan/child_rdma.h"
 
+#include "common/manager/checks/device_files.h"
 #include "common/netdev/adapter/rdma.h"
 #include "common/netdev/sysfs/sysfs.h"
 
@@ -72,12 +73,15 @@ char *child_rdma_note(const struct macvlan *m, const struct child_state *s)
 
 int child_rdma_choose(struct macvlan *m, struct manager_device *d, struct err *err)
 {
+	const struct child_state *s = d->state;
 	cleanup_nl struct nl nl = {0};
 
 	if (!d->alloc->config || !d->alloc->config->rdma.v)
 		return 0;
 	if (nl_init_rdma(&nl, -1, err) < 0 || check_shared(&nl, d->state, err) < 0 ||
-		find_device(m, &nl, d->state, err) < 0)
+		find_device(m, &nl, d->state, err) < 0 ||
+		device_files_check_rdma(m->sys_fd, d->alloc, s->rdma_function, s->rdma, err) <
+			0)
 		return err_wrap(err, "rdma");
 	d->note = child_rdma_note(m, d->state);
 	return 0;

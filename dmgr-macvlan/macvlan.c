@@ -8,6 +8,13 @@
 #include "dmgr-macvlan/parent_choice.h"
 #include "dmgr-macvlan/vlan_link.h"
 
+static int sysfs_of(void *ctx)
+{
+	const struct macvlan *m = ctx;
+
+	return m->sys_fd;
+}
+
 static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
 	struct macvlan *m = ctx;
@@ -124,6 +131,7 @@ const struct manager_ops macvlan_ops = {
 	.stand_in = macvlan_stand_in,
 	.rdma = macvlan_rdma,
 	.open_rdma = macvlan_open_rdma,
+	.sysfs = sysfs_of,
 	.detach = macvlan_detach,
 	.reclaim = macvlan_reclaim,
 	.verify = macvlan_verify,

@@ -102,6 +102,13 @@ void sriov_close(struct sriov *s)
 	close_fd(&s->sys_fd);
 }
 
+static int sysfs_of(void *ctx)
+{
+	const struct sriov *s = ctx;
+
+	return s->sys_fd;
+}
+
 /* The name is read now, because it may have changed since the function was prepared. */
 static bool uplink(void *ctx, const struct manager_device *d, char out[static IFNAMSIZ])
 {
@@ -159,6 +166,7 @@ const struct manager_ops sriov_ops = {
 	.stand_in = stand_in,
 	.rdma = sriov_rdma,
 	.open_rdma = function_rdma_open,
+	.sysfs = sysfs_of,
 	.detach = sriov_detach,
 	.reclaim = sriov_reclaim,
 	.verify = sriov_verify,

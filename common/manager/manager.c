@@ -362,6 +362,7 @@ static void restore_one(
 		    &err) == 0 &&
 		device_check(ret->device, &err) == 0) {
 		manager_keep_prepared(m, a, ret->device);
+		manager_read_files(m, a, ret->device, &ret->files);
 		verify_restored(m, a, ret);
 		return;
 	}

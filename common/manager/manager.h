@@ -163,6 +163,8 @@ struct manager_ops {
 	 * ERR_BUSY: it is neither in the namespace nor on the host, but will return. */
 	int (*detach)(void *ctx, struct manager_device *d, const struct device_attach *a,
 		const struct link_ends *ends, struct err *err);
+	/* NULL if no device has files of VFIO or RDMA. Returns the manager's descriptor of the root of sysfs. */
+	int (*sysfs)(void *ctx);
 	/* Called when the sandbox of a prepared device has ended and no process has a descriptor of
 	 * its namespace. Restores a link that the kernel has returned to the host, and marks it
 	 * again, whatever the pod has changed. The link belongs to this allocation even if its

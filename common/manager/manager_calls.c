@@ -12,6 +12,7 @@
 
 #include "common/base/log.h"
 #include "common/manager/inventory/device_list.h"
+#include "common/manager/checks/device_files.h"
 #include "common/manager/checks/link_ask.h"
 #include "common/manager/link_bond.h"
 #include "common/manager/checks/link_count.h"
@@ -59,6 +60,13 @@ static void stop_watches(struct manager *m, const struct device_alloc *a)
 {
 	link_watch_stop(&m->host->watches, a->device->name);
 	router_watch_stop(&m->host->router_watches, a);
+}
+
+void manager_read_files(const struct manager *m, const struct device_alloc *a, const struct device *device,
+	struct file_numbers *ret)
+{
+	if (m->ops->sysfs)
+		device_files_read(m->ops->sysfs(m->ctx), a, device, ret);
 }
 
 /* --- free --------------------------------------------------------------------------------- */
@@ -167,6 +175,8 @@ static int prepare(struct manager *m, const struct device_alloc *a, manager_devi
 		return -1;
 	}
 	manager_keep_prepared(m, a, ret->device);
+	if (!ret->unfinished)
+		manager_read_files(m, a, ret->device, &ret->files);
 	return ret->unfinished ? MANAGER_UNFINISHED : 0;
 }
 
@@ -481,6 +491,8 @@ static int serve_rdma(struct manager *m, const void *request, int *fds, void *re
 	r->device = xcalloc(1, sizeof(*r->device));
 	rc = m->ops->rdma(m->ctx, &d, rdma, &pod, fds[0], r->device, err);
 	settle(m, &d);
+	if (rc == 0)
+		manager_read_files(m, rdma->allocation, r->device, &r->files);
 	return take_unfinished(m, rc, &r->unfinished, err);
 }
 
@@ -519,6 +531,20 @@ static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED
 
 /* --- what has become of a device ---------------------------------------------------------- */
 
+/* A device that was created again at once may differ in nothing else. */
+static void verify_files(const struct manager *m, const struct device_alloc *a, struct device_verdict *ret)
+{
+	cleanup_file_numbers struct file_numbers present = {0};
+
+	if (ret->lost || a->files.n == 0)
+		return;
+	manager_read_files(m, a, a->device, &present);
+	if (file_numbers_have_all(&a->files, &present))
+		return;
+	ret->lost = xstrdup("its device files were created again");
+	ret->is_back = (struct rec_bool){true, true};
+}
+
 int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {0};
@@ -527,6 +553,7 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 ||
 		(m->ops->verify && m->ops->verify(m->ctx, &d, ret, err) < 0))
 		return -1;
+	verify_files(m, a, ret);
 	if (a->in_sandbox.v && !ret->lost) {
 		if (m->ops->type->moves_link && config_has_routing(a->config) && update_node_net(m, err) < 0)
 			return -1;

@@ -57,5 +57,8 @@ rpc_handler manager_on_configure, manager_on_restore;
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
 /* *ret is zeroed. */
 int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);
+/* The numbers of the files that containers would get of this prepared device now. *ret is zeroed. */
+void manager_read_files(const struct manager *m, const struct device_alloc *a, const struct device *device,
+	struct file_numbers *ret);
 /* Calls tidy(). */
 void manager_on_tidy(uv_timer_t *timer);

@@ -130,6 +130,13 @@ bool change_has_rules(const struct link_change *change)
 	       strlist_has(&change->paths, CHANGE_LEASE);
 }
 
+char *device_function(const struct device *device)
+{
+	char *addr = packed_text(device->attributes, "resource.kubernetes.io/pciBusID", "string");
+
+	return addr ? addr : packed_text(device->attributes, "rdmaPCIAddr", "string");
+}
+
 RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
 	"one allocation as a manager sees it",
 	REC_SUB(struct device_alloc, device, "device", REC_REQUIRED, struct device, &rec_device,
@@ -144,6 +151,10 @@ RECORD(rec_device_alloc, struct device_alloc, "allocation", NULL,
 		&rec_device_config, "what the claim asks for"),
 	REC_BOOL(struct device_alloc, by_cni, "byCNI", REC_OPTIONAL,
 		"a CNI plugin moves its link and may change anything of it"),
+	REC_RECS(struct device_alloc, files, "files", REC_OPTIONAL, MAX_FILE_NUMBERS, struct file_number, &rec_file_number,
+		"that its containers may have"),
+	REC_RECS(struct device_alloc, taken_files, "takenFiles", REC_OPTIONAL, MAX_FILE_NUMBERS, struct file_number,
+		&rec_file_number, "that containers of other allocations may have (setup, recover, attach, rdma)"),
 	REC_BOOL(struct device_alloc, in_sandbox, "inSandbox", REC_OPTIONAL,
 		"it has been attached (restore, verify, watch)"),
 	REC_SUB(struct device_alloc, link, "link", REC_OPTIONAL, struct link_place, &rec_link_place,
@@ -307,6 +318,8 @@ FIELDS_OF(alloc_row_fields){
 		"when its carrier last returned, in milliseconds since 1970"),
 	REC_INT(struct alloc_row, recovered_ms, "RecoveredSince", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"when it last regained its router or its lease, in milliseconds since 1970"),
+	REC_RECS(struct alloc_row, files, "DeviceFiles", REC_OPTIONAL, MAX_FILE_NUMBERS, struct file_number, &rec_file_number,
+		"the numbers of the files that its containers may have"),
 	REC_RECS(struct alloc_row, problems, "Problems", REC_OPTIONAL, PROBLEM_MAX, struct problem, &rec_problem,
 		"all that is wrong with it; not in the record"),
 };

@@ -7,6 +7,7 @@
 #include "common/record/rec.h"
 #include "common/wire/access.h"
 #include "common/wire/allocation_state.h"
+#include "common/wire/file_numbers.h"
 #include "common/wire/problems.h"
 
 /* --- records of devices ------------------------------------------------------------------- */
@@ -78,6 +79,8 @@ static inline bool device_has_files(const struct device *device)
 {
 	return device->needs && (device->needs->vfio.v || device->needs->rdma);
 }
+/* The PCI function that has those files: the device, or the adapter of its parent. The caller frees it; NULL: none. */
+char *device_function(const struct device *device);
 
 /* A device whose link a CNI plugin moves into the pod, called by Multus, and not netclaim. Multus finds it by these two texts. */
 #define MULTUS_RESOURCE_NAME                                                                   \
@@ -106,6 +109,9 @@ struct device_alloc {
 	/* A CNI plugin moves its link, and may change link and port as it likes: all of both is recorded
 	 * by observe and restored by free. */
 	struct rec_bool by_cni;
+	struct file_numbers files; /* that its containers may have */
+	/* those of other allocations; only for setup, recover, attach and rdma */
+	struct file_numbers taken_files;
 	/* only for restore, verify and watch */
 	struct rec_bool in_sandbox; /* it has been attached, and not detached since */
 	struct link_place *link;    /* there; NULL: none, or unknown */
@@ -280,6 +286,7 @@ struct alloc_row {
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
 	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
+	struct file_numbers files; /* statd/allocations/given_files.h */
 	/* for statd/plan/claim_follow.h */
 	struct address_result *
 		offer; /* routes and gateways from its plugin or DHCP server; NULL: it has neither */

@@ -87,7 +87,9 @@ static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
 	REC_STR(struct restore_verdict, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
 		"of that link"),
 	REC_STRLIST(struct restore_verdict, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
-		NULL, "of that link"));
+		NULL, "of that link"),
+	REC_RECS(struct restore_verdict, files, "files", REC_OPTIONAL, MAX_FILE_NUMBERS,
+		struct file_number, &rec_file_number, "that containers would get now"));
 
 RECORD(rec_restore_result, struct restore_result, "verdicts", NULL, "answer to a restore",
 	REC_RECS(struct restore_result, verdicts, "verdicts", REC_OPTIONAL, MAX_ALLOCATIONS,
@@ -100,7 +102,9 @@ RECORD(rec_device_result, struct device_result, "prepared device", NULL,
 	REC_STR(struct device_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR, NULL,
 		"what it waits for: record the device and repeat the call"),
 	REC_STR(struct device_result, note, "note", REC_OPTIONAL, MAX_ERROR, NULL,
-		"what the pod's user should know"));
+		"what the pod's user should know"),
+	REC_RECS(struct device_result, files, "files", REC_OPTIONAL, MAX_FILE_NUMBERS,
+		struct file_number, &rec_file_number, "that containers would get now"));
 
 RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
 	"answer to detach and free",

@@ -70,7 +70,8 @@ struct restore_verdict {
 	char *error;
 	char *if_name,
 		*mac; /* of its link in the sandbox; if_name NULL: that may need an attach */
-	struct strlist addresses; /* of that link */
+	struct strlist addresses;  /* of that link */
+	struct file_numbers files; /* that containers would get now */
 };
 struct restore_result {
 	struct REC_LIST(struct restore_verdict) verdicts; /* one each, in order */
@@ -79,9 +80,10 @@ struct restore_result {
 /* An unfinished call is repeated after its device was recorded. So a manager can have something recorded before it goes on, and
  * serve other pods while a driver is slow. */
 struct device_result {
-	struct device *device; /* prepared */
-	char *unfinished;      /* what it waits for; NULL: it is done */
-	char *note;            /* what the pod's user should know; NULL: nothing */
+	struct device *device;     /* prepared */
+	char *unfinished;          /* what it waits for; NULL: it is done */
+	char *note;                /* what the pod's user should know; NULL: nothing */
+	struct file_numbers files; /* that containers would get now */
 };
 struct device_free_result {
 	char *unfinished;

@@ -13,6 +13,7 @@ const char *const problem_names[] = {
 	[PROBLEM_NAME_TAKEN] = "name-taken",
 	[PROBLEM_NOT_RESTORED] = "not-restored",
 	[PROBLEM_NOT_CLEAN] = "not-clean",
+	[PROBLEM_RESTART_NEEDED] = "restart-needed",
 	[PROBLEM_IMPAIRED] = "impaired",
 	[PROBLEM_NO_CARRIER] = "no-carrier",
 	[PROBLEM_ROUTER_SILENT] = "router-silent",
@@ -160,6 +161,8 @@ void problems_load(struct alloc_row *row)
 	put_entry(row, row->not_restored.v ? PROBLEM_NOT_RESTORED : PROBLEM_FAILED,
 		row->problem, unknown);
 	put_entry(row, PROBLEM_NOT_CLEAN, row->not_clean, unknown);
+	if (file_numbers_have_changed(&row->files))
+		put_entry(row, PROBLEM_RESTART_NEEDED, RESTART_NEEDED_TEXT, unknown);
 	put_entry(row, PROBLEM_NO_LEASE, lease, unknown);
 	if (!is_note_of_success(row->note))
 		put_entry(row, PROBLEM_INCOMPLETE, lease ? note : row->note, unknown);

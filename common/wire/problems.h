@@ -24,6 +24,9 @@ enum problem_kind {
 	/* netclaim could not restore the device's settings after a pod used it. The device gets a taint, and no
 	 * other pod gets it. */
 	PROBLEM_NOT_CLEAN,
+	/* The device has other VFIO or RDMA files than those with which the pod's containers may have started. Create
+	 * the pod again. */
+	PROBLEM_RESTART_NEEDED,
 	/* The pod has its device, but a feature that the device had is missing. */
 	PROBLEM_IMPAIRED,
 	/* The device has no carrier, for example because the cable is unplugged. */
@@ -51,6 +54,9 @@ extern const char *const problem_names[];
 /* A manager's error has these words if another interface of the pod has the name that a device needs. The
  * problem is then PROBLEM_NAME_TAKEN. */
 #define NAME_COLLISION "interface name collision"
+
+#define RESTART_NEEDED_TEXT                                                                    \
+	"the pod needs a restart: its device has new device files, and running containers keep the old ones; create the pod again"
 
 struct problem {
 	struct REC_ENUM_OF(enum problem_kind) kind;

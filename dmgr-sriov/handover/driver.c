@@ -7,6 +7,7 @@
 #include "common/base/log.h"
 #include "common/netdev/netlink/patience.h"
 #include "common/netdev/sysfs/vfio.h"
+#include "dmgr-sriov/handover/vfio_turn.h"
 
 #define RENEW_WAIT_MS 5000 /* device.free has 10 s (common/wire/api.c) */
 
@@ -58,6 +59,20 @@ static int change(struct target *t, const char *driver, unsigned wait_ms, struct
 		*driver ? driver : t->state->driver, t->state->addr);
 }
 
+/* An unbind frees the numbers of the function's RDMA files, and a function that gets its driver meanwhile takes them. */
+static bool could_exchange_files(const struct target *t)
+{
+	const struct device_alloc *a = t->d->alloc;
+	struct sriov *s = t->s;
+
+	LIST_FOR_EACH (const struct file_number, taken, &a->taken_files)
+		if (taken->series.v == SERIES_UVERBS && taken->function &&
+			(provisioner_is_creating(s->provisioner) ||
+				rebind_is_running(&s->rebinds, taken->function)))
+			return true;
+	return a->files.n > 0 && rebind_or_creation_runs(&s->rebinds, s->provisioner);
+}
+
 void driver_forget(const struct target *t)
 {
 	rebind_forget(&t->s->rebinds, t->state->addr);
@@ -103,6 +118,28 @@ int driver_try(struct sriov *s, struct manager_device *d, struct err *err)
 	return rc < 0 ? err_wrap(err, "driver") : 0;
 }
 
+/* A function that the claim has bound goes back to the kernel's driver, so that the other pod cannot open it. */
+static int check_numbers(struct target *t, struct err *err)
+{
+	struct err later;
+
+	if (vfio_turn_check_bound(t, err) == 0)
+		return 0;
+	if (t->state->bound)
+		(void)change(t, t->state->driver, 0, &later);
+	return -1;
+}
+
+int driver_check_turn(struct target *t, struct err *err)
+{
+	if (is_on_vfio(t))
+		return check_numbers(t, err);
+	if (!t->state->bound)
+		return 0;
+	return could_exchange_files(t) ? target_waits_for(t, WAITS_FOR_TURN, err)
+				       : vfio_turn_check(t, err);
+}
+
 /* A claim that has not asked for the driver may be that of a privileged pod, which finds the files itself. */
 int driver_set(struct target *t, struct err *err)
 {
@@ -115,6 +152,8 @@ int driver_set(struct target *t, struct err *err)
 		driver_forget(t);
 	if (!is_on_vfio(t))
 		return 0;
+	if (check_numbers(t, err) < 0)
+		return -1;
 	has_files = check_files(t, err) == 0;
 	t->state->vfio = (struct rec_bool){has_files, has_files};
 	if (has_files)
@@ -158,8 +197,11 @@ int driver_restore(struct target *t, struct err *err)
 
 int driver_renew(struct target *t, struct err *err)
 {
-	const int rc = change(t, "", 0, err);
+	int rc;
 
+	if (could_exchange_files(t))
+		return target_waits_for(t, WAITS_FOR_TURN, err);
+	rc = change(t, "", 0, err);
 	return rc != 0 ? rc : await_link(t, err);
 }
 

@@ -15,6 +15,8 @@ int driver_check_settled(struct sriov *s, struct manager_device *d, struct err *
 int driver_record(struct target *t, struct err *err);
 /* For an example pod that asks for vfio-pci: fails if the node lacks the module or the IOMMU. Only reads sysfs. */
 int driver_try(struct sriov *s, struct manager_device *d, struct err *err);
+/* Call it before the port is set: fails, or waits, while a container of another claim could open the function on vfio-pci. */
+int driver_check_turn(struct target *t, struct err *err);
 /* Binds it, after its port was set. Then decides whether containers get the files of VFIO. */
 int driver_set(struct target *t, struct err *err);
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/manager/checks/device_files.h"
 #include "common/netdev/netlink/patience.h"
 #include "common/netdev/adapter/rdma.h"
 #include "common/netdev/adapter/rdma_files.h"
@@ -105,6 +106,14 @@ int function_rdma_record(struct target *t, struct err *err)
 			       : xstrdup(str_equal(device.protocol, "iw") ? "siw" : "rxe"),
 		.moves_first = {is_first, is_first});
 	return 0;
+}
+
+/* The bind to vfio-pci removes the RDMA device. */
+int function_rdma_check_files(const struct target *t, struct err *err)
+{
+	if (t->state->bound)
+		return 0;
+	return device_files_check_rdma(t->s->sys_fd, t->d->alloc, t->state->addr, NULL, err);
 }
 
 int function_rdma_keep_name(struct target *t, struct err *err)
@@ -222,6 +231,18 @@ static int check_is_in_pod(const struct target *t, struct nl *pod, struct err *e
 		rdma->name, t->state->addr);
 }
 
+/* A device in software gets its number only now. It does not stay if another pod can open it. */
+static int check_new_files(const struct target *t, struct err *err)
+{
+	struct err later;
+
+	if (device_files_check_rdma(
+		    t->s->sys_fd, t->d->alloc, t->state->addr, t->state->rdma->name, err) == 0)
+		return 0;
+	(void)function_rdma_before_move(t, &later);
+	return -1;
+}
+
 /* The kernel has made the link of InfiniBand anew. */
 static int mark_new_link(struct target *t, struct err *err)
 {
@@ -247,6 +268,8 @@ int function_rdma_give(struct target *t, const struct device_rdma *request, stru
 	rc = find_on_host(t, request, &host, pod, &device, err);
 	if (rc != 0)
 		return rc < 0 || check_is_in_pod(t, pod, err) < 0 ? -1 : mark_new_link(t, err);
+	if (check_new_files(t, err) < 0)
+		return -1;
 	if (str_equal(device.protocol, "roce")) {
 		const struct rec_int gid = find_gid(t, device.name, &request->addresses);
 

@@ -14,6 +14,9 @@ int function_rdma_try(struct sriov *s, struct manager_device *d, struct err *err
 /* Finds it, and saves its name. Changes nothing in the kernel. */
 int function_rdma_record(struct target *t, struct err *err);
 
+/* Fails while a container of another claim can open the adapter's RDMA device. This applies to every claim. */
+int function_rdma_check_files(const struct target *t, struct err *err);
+
 /* After a new bind: gives the new device the name of the old one, or else saves the name that it has. */
 int function_rdma_keep_name(struct target *t, struct err *err);
 

@@ -198,10 +198,12 @@ static int set_guid(struct target *t, struct err *err)
 /* All that a setup changes. Whether the port is locked must be in the record before the port is written. */
 static int set_up(struct target *t, struct err *err)
 {
-	const int rc = set_guid(t, err);
+	int rc = set_guid(t, err);
 
-	if (rc != 0)
+	if (rc != 0 || (rc = driver_check_turn(t, err)) != 0)
 		return rc;
+	if (function_rdma_check_files(t, err) < 0)
+		return -1;
 	if (t->state->mac_untried.v) {
 		if (port_mac_try(&t->s->host.nl, t->d->alloc, &t->link, t->state, err) < 0)
 			return target_failed(err);
@@ -529,6 +531,8 @@ static int apply_again(struct sriov *s, struct manager_device *d, struct err *er
 	if (has_settings && target_check_owner(&t, err) < 0)
 		return -1;
 	if (target_has_link(&t) && check_still_unused(&t, err) < 0)
+		return -1;
+	if (function_rdma_check_files(&t, err) < 0)
 		return -1;
 	return apply(&t, false, err) < 0 ? -1 : function_rdma_before_move(&t, err);
 }

@@ -51,6 +51,20 @@ bool rebind_is_running(struct rebinds *all, const char *addr)
 	return r && is_running(r, 0);
 }
 
+static size_t count_running(struct rebinds *all)
+{
+	size_t running = 0;
+
+	for (size_t i = 0; i < all->n; i++)
+		running += is_running(&all->v[i], 0);
+	return running;
+}
+
+bool rebind_or_creation_runs(struct rebinds *all, const struct provisioner *p)
+{
+	return count_running(all) > 0 || provisioner_is_creating(p);
+}
+
 void rebind_forget(struct rebinds *all, const char *addr)
 {
 	struct rebind *r = find(all, addr);
@@ -64,11 +78,8 @@ static int start(struct rebinds *all, struct provisioner *p, const char *addr,
 	const char *driver, struct err *err)
 {
 	struct rebind r = {0};
-	size_t running = 0;
 
-	for (size_t i = 0; i < all->n; i++)
-		running += is_running(&all->v[i], 0);
-	if (running >= MAX_RUNNING)
+	if (count_running(all) >= MAX_RUNNING)
 		return 1;
 	(void)snprintf(r.request.addr, sizeof(r.request.addr), "%s", addr);
 	(void)snprintf(r.request.driver, sizeof(r.request.driver), "%s", driver);

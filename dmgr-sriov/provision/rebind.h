@@ -22,5 +22,7 @@ int rebind(struct rebinds *all, struct provisioner *p, const char *addr, const c
 	unsigned wait_ms, struct err *err);
 /* Whether the function's driver is being changed. */
 bool rebind_is_running(struct rebinds *all, const char *addr);
+/* Whether any function is getting a driver, also a new one. */
+bool rebind_or_creation_runs(struct rebinds *all, const struct provisioner *p);
 /* The next rebind() of this function binds again. */
 void rebind_forget(struct rebinds *all, const char *addr);

@@ -453,6 +453,9 @@ static void check_problems(const struct diagnosis *d)
 		PROBLEM_IMPAIRED, PROBLEM_FILTER, PROBLEM_OUTDATED, PROBLEM_UDP_ANSWERS};
 	const char *note = problem_text(d->row, PROBLEM_INCOMPLETE);
 
+	if (problem_find(d->row, PROBLEM_RESTART_NEEDED))
+		report_bad(d->report, "problem", "create the pod again", "%s",
+			problem_text(d->row, PROBLEM_RESTART_NEEDED));
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			report_bad(d->report, "problem",

@@ -13,6 +13,7 @@ struct device_alloc row_alloc(const struct alloc_row *row)
 		.consumed_capacity = row->consumed_capacity,
 		.config = row->config,
 		.by_cni = {row->multus != NULL, row->multus != NULL},
+		.files = row->files,
 	};
 }
 

@@ -251,6 +251,7 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 	cleanup_free char *failures = problems_describe(row, PROBLEM_LOST, PROBLEM_NOT_RESTORED);
 	cleanup_free char *notes = problems_describe(row, PROBLEM_IMPAIRED, PROBLEM_INCOMPLETE);
 	const struct problem *lost = problem_find(row, PROBLEM_LOST);
+	const struct problem *restart = problem_find(row, PROBLEM_RESTART_NEEDED);
 	const char *outage_reason = NULL;
 	const struct problem *outage = find_outage(row, working_member != NULL, &outage_reason);
 	json_t *list = json_array();
@@ -260,6 +261,8 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 	else if (row->state.set && row->state.v == STATE_HELD)
 		add_row_condition(list, row, "Ready", false, "NotPrepared",
 			failures ? failures : "The device is held, and not set up again yet", &row->state_ms, now);
+	else if (restart)
+		add_row_condition(list, row, "Ready", false, "RestartNeeded", restart->message, &restart->since_ms, now);
 	else
 		add_row_condition(list, row, "Ready", true,
 			problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"

@@ -10,6 +10,7 @@
 #include "statd/goals/handover.h"
 
 #include "common/base/log.h"
+#include "statd/allocations/given_files.h"
 #include "statd/goals/audit.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/settle.h"
@@ -37,6 +38,15 @@ static void note_in_place(struct statd *s, const char *key, const struct alloc_r
 		strlist_add_once(&sandbox_get(&s->sandboxes, row->sandbox_id)->in_place, key);
 }
 
+/* The record of an older release lacks the numbers. */
+static void adopt_files(
+	const struct statd *s, struct alloc_row *row, const struct restore_verdict *v)
+{
+	if (row->files.n == 0 &&
+		row->state.v == (row_needs_attach(row) ? STATE_ATTACHED : STATE_PREPARED))
+		(void)row_give_files(s, row, &v->files);
+}
+
 static void apply_verdict(struct statd *s, const char *key, const struct restore_verdict *v)
 {
 	struct alloc_row row;
@@ -50,6 +60,7 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 		rec_copy(&rec_device, row.prepared, v->device);
 		row.prepared->observe = observe; /* still to be done, or never */
 		set_restore_problem(&row, NULL);
+		adopt_files(s, &row, v);
 		note_in_place(s, key, &row, v);
 		/* without the namespace, the runtime's attach does that */
 		if (row_has_tables_in_pod(&row) && row_is_attached(s, &row, row.sandbox_id))

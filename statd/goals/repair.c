@@ -123,6 +123,7 @@ static void repair_soon(struct statd *s, struct node_claim *claim)
 		g = claim->repair = xcalloc(1, sizeof(*g));
 		goal_init(g, &type, s, NULL, FIRST_STEPS);
 		g->retry.drop = drop;
+		g->retry.wakes |= WAKE_DEVICE; /* it may wait for the files of another claim */
 		(void)queue_add_claim(g, claim->uid);
 		queue_enter(g);
 	} else {

@@ -15,7 +15,7 @@
 /* Events that end a pause early. */
 enum wake {
 	WAKE_PEER = 1,   /* a peer has connected, or can serve now */
-	WAKE_DEVICE = 2, /* a device was freed, or the configuration has changed */
+	WAKE_DEVICE = 2, /* a device was freed or repaired, or the configuration has changed */
 };
 
 /* Embedded in its owner, which sets the first four members. */

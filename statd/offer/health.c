@@ -6,12 +6,21 @@
 
 #define GATHER_MS 50 /* a parent takes all its children along, and each report has all devices */
 
-/* What makes the device unhealthy, which the caller frees; NULL: nothing. */
+/* The gravest problem that makes the device unhealthy, or NULL. */
+static const struct problem *find_ailment(const struct alloc_row *row)
+{
+	LIST_FOR_EACH (const struct problem, each, &row->problems)
+		if (each->kind.v == PROBLEM_LOST || each->kind.v == PROBLEM_RESTART_NEEDED || each->kind.v == PROBLEM_IMPAIRED)
+			return each;
+	return NULL;
+}
+
+/* The caller frees it; NULL: the device is healthy. */
 static char *describe_ailment(const struct alloc_row *row)
 {
-	const enum problem_kind kind = problem_find(row, PROBLEM_LOST) ? PROBLEM_LOST : PROBLEM_IMPAIRED;
+	const struct problem *ailment = find_ailment(row);
 
-	return problem_find(row, kind) ? xasprintf("%s: %s", problem_names[kind], problem_text(row, kind)) : NULL;
+	return ailment ? xasprintf("%s: %s", problem_names[ailment->kind.v], ailment->message) : NULL;
 }
 
 /* The kubelet knows one health for all shares of a device. */
@@ -19,7 +28,7 @@ static const struct table_row *find_ailing(const struct statd *s, const char *de
 {
 	const struct table_row *at = table_index_first(s->tables.allocations, ALLOC_BY_DEVICE, device);
 
-	while (at && !problem_find(alloc_row_of(at), PROBLEM_LOST) && !problem_find(alloc_row_of(at), PROBLEM_IMPAIRED))
+	while (at && !find_ailment(alloc_row_of(at)))
 		at = table_index_next(at, ALLOC_BY_DEVICE);
 	return at;
 }

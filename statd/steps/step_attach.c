@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "statd/allocations/given_files.h"
 #include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
@@ -202,7 +203,10 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	if (config_has_routing(row->config) || row->change)
 		attach_add_cluster(g->s, row, &request);
 	allocation_fds(g, a, fds);
+	if (attach_mode(&request) == ATTACH_ENTER)
+		given_files_of_others(g->s, row, &alloc.taken_files);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
+	file_numbers_fini(&alloc.taken_files);
 	attach_drop_cluster(&request);
 }
 

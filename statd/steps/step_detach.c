@@ -12,6 +12,7 @@
  */
 #include "statd/steps/steps.h"
 
+#include "statd/allocations/given_files.h"
 #include "statd/claims/claim.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/settle.h"
@@ -39,6 +40,7 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 		if (problem_set(&row, PROBLEM_LOST, NULL) && a->aim != AIM_FREE)
 			settle_suspect(g->s, a->claim->uid, a->key);
 		(void)problem_set(&row, PROBLEM_IMPAIRED, NULL);
+		row_forget_files(&row);
 		free(take_ptr(row.mac));
 		strlist_fini(&row.addresses);
 		row.attached_ms = (struct rec_int){0};

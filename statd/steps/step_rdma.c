@@ -12,6 +12,7 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
+#include "statd/allocations/given_files.h"
 
 static void on_given(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
@@ -26,6 +27,7 @@ static void on_given(struct goal *g, struct allocation *a, const struct err *err
 	}
 	allocation_take(g, a, &row);
 	row_set_prepared(&row, r->device);
+	row_take_files(g, a, &row, &r->files);
 	if (!row_is_of_command(g->s, &row))
 		row_outdate_files(&row);
 	(void)allocation_put(g, a, &row);
@@ -43,7 +45,9 @@ void step_rdma(struct goal *g, struct allocation *a)
 
 	a->has_rdma = true;
 	a->is_rdma_back = false;
+	given_files_of_others(g->s, row, &alloc.taken_files);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_RDMA, &request, fds, on_given);
+	file_numbers_fini(&alloc.taken_files);
 }
 
 static void on_returned(struct goal *g, struct allocation *a, const struct err *err,

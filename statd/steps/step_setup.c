@@ -16,6 +16,7 @@
 #include "statd/steps/steps.h"
 
 #include "statd/allocations/addresses.h"
+#include "statd/allocations/given_files.h"
 
 #define REPEAT_MS 30000 /* claim.prepare and claim.unprepare have 40 s */
 
@@ -39,9 +40,12 @@ int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, st
 static void call_manager(
 	struct goal *g, struct allocation *a, enum api_method method, step_answer_fn *on_answer)
 {
-	const struct device_alloc alloc = row_alloc(allocation_row(g, a));
+	struct device_alloc alloc = row_alloc(allocation_row(g, a));
 
+	if (method == API_DEVICE_SETUP || method == API_DEVICE_RECOVER)
+		given_files_of_others(g->s, allocation_row(g, a), &alloc.taken_files);
 	goal_call(g, allocation_manager(g, a), method, &alloc, NULL, on_answer);
+	file_numbers_fini(&alloc.taken_files);
 }
 
 /* --- setting up --------------------------------------------------------------------------- */
@@ -54,6 +58,8 @@ static int take_device(struct goal *g, struct allocation *a, const struct device
 
 	allocation_take(g, a, &row);
 	row_set_prepared(&row, result->device);
+	if (!row_needs_attach(&row)) /* else no container starts before step_rdma() */
+		row_take_files(g, a, &row, &result->files);
 	if (result->note && problem_set(&row, PROBLEM_INCOMPLETE, result->note))
 		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
 			EVENT_ATTACH_INCOMPLETE, result->note);

@@ -14,6 +14,7 @@
 
 #include "common/base/log.h"
 #include "common/record/check.h"
+#include "statd/allocations/given_files.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/upkeep/follow.h"
@@ -31,6 +32,24 @@ static void tell(
 			reason, note);
 }
 
+static void report_restart(struct goal *g, const struct alloc_row *row)
+{
+	cleanup_free char *note = row_note(row, RESTART_NEEDED_TEXT);
+
+	tell(g, row, EVENT_RESTART_NEEDED, note);
+}
+
+void row_take_files(struct goal *g, struct allocation *a, struct alloc_row *row,
+	const struct file_numbers *files)
+{
+	if (!row_give_files(g->s, row, files))
+		return;
+	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (!problem_find(row, PROBLEM_LOST))
+		report_restart(g, row);
+}
+
+/* The repair of another claim may have waited for this one's files. */
 void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row)
 {
 	cleanup_free char *note = NULL;
@@ -38,8 +57,13 @@ void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row)
 	if (!problem_set(row, PROBLEM_LOST, NULL))
 		return;
 	note = xasprintf("the pod has device %s again", row->device_name);
-	tell(g, row, EVENT_DEVICE_REPAIRED, note);
+	if (problem_find(row, PROBLEM_RESTART_NEEDED))
+		report_restart(g, row);
+	else
+		tell(g, row, EVENT_DEVICE_REPAIRED, note);
 	allocation_changes_status(a, STATUS_DELAY_MS);
+	if (row->files.n > 0)
+		retries_wake(&g->s->goals.retries, WAKE_DEVICE);
 }
 
 /* The numbers in the names of device files change with the driver. */

@@ -61,6 +61,9 @@ void watch_failed(struct goal *g, struct allocation *a, const struct err *err);
 void allocation_set_lost(struct goal *g, struct allocation *a, const char *why);
 /* Has a repair begin when the goal has ended, or leave this allocation out. */
 void allocation_set_repairable(struct allocation *a, bool is_repairable);
+/* For a copy of the allocation's row: its containers get these files from now on. */
+void row_take_files(struct goal *g, struct allocation *a, struct alloc_row *row,
+	const struct file_numbers *files);
 /* For a copy of the allocation's row: if it was lost, it is repaired. */
 void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row);
 

@@ -37,6 +37,7 @@ static const struct {
 	[EVENT_ADDRESS_CONFLICT] = {"AddressConflict", "Warning", "Prepare"},
 	[EVENT_DEVICE_LOST] = {"DeviceLost", "Warning", "Verify"},
 	[EVENT_DEVICE_REPAIRED] = {"DeviceRepaired", "Normal", "Attach"},
+	[EVENT_RESTART_NEEDED] = {"RestartNeeded", "Warning", "Attach"},
 	[EVENT_DEVICE_IMPAIRED] = {"DeviceImpaired", "Warning", "Verify"},
 	[EVENT_FILTER_FAILED] = {"FilterOutdated", "Warning", "Configure"},
 	[EVENT_DEVICE_UPDATED] = {"DeviceUpdated", "Normal", "Configure"},

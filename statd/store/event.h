@@ -44,6 +44,8 @@ enum event_reason {
 	EVENT_DEVICE_LOST,
 	/* The pod has its lost device again. */
 	EVENT_DEVICE_REPAIRED,
+	/* The pod's device has new VFIO or RDMA files, which its running containers lack. Create the pod again. */
+	EVENT_RESTART_NEEDED,
 	/* The pod has its device, but a feature that the device had is missing. */
 	EVENT_DEVICE_IMPAIRED,
 	/* The pod runs without the current packet filter of its network or pool. */

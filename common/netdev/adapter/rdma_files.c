@@ -65,12 +65,35 @@ int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
 	return 0;
 }
 
+static int open_function(int sys_fd, const char *addr, struct err *err)
+{
+	cleanup_free char *path = xasprintf(PCI_DEVICES "/%s", addr);
+
+	return sysfs_open_dir(sys_fd, path, err);
+}
+
 int rdma_files_check(
 	int sys_fd, const char *addr, const char *rdma, bool needs_umad, struct err *err)
 {
-	cleanup_free char *path = xasprintf(PCI_DEVICES "/%s", addr);
-	cleanup_close int device = sysfs_open_dir(sys_fd, path, err);
+	cleanup_close int device = open_function(sys_fd, addr, err);
 	struct rdma_files files;
 
 	return device < 0 ? -1 : rdma_files_find(sys_fd, device, rdma, needs_umad, &files, err);
+}
+
+bool rdma_files_uverbs(int sys_fd, const char *addr, const char *rdma, unsigned *ret)
+{
+	struct err none;
+	cleanup_close int device = open_function(sys_fd, addr, &none);
+
+	return device >= 0 &&
+	       find_entry(sys_fd, device, rdma, "infiniband_verbs", "uverbs", ret);
+}
+
+bool rdma_files_umad(int sys_fd, const char *addr, const char *rdma, unsigned *ret)
+{
+	struct err none;
+	cleanup_close int device = open_function(sys_fd, addr, &none);
+
+	return device >= 0 && find_entry(sys_fd, device, rdma, "infiniband_mad", "umad", ret);
 }

@@ -16,3 +16,6 @@ int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
 /* The same for an example pod, which only needs to know that they exist. addr: of the PCI function. */
 int rdma_files_check(
 	int sys_fd, const char *addr, const char *rdma, bool needs_umad, struct err *err);
+/* One of the numbers. Returns false if the function has no such file. */
+bool rdma_files_uverbs(int sys_fd, const char *addr, const char *rdma, unsigned *ret);
+bool rdma_files_umad(int sys_fd, const char *addr, const char *rdma, unsigned *ret);

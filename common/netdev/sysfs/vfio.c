@@ -8,6 +8,7 @@
 #include "common/base/util.h"
 #include "common/netdev/sysfs/sysfs.h"
 
+#define GROUPS       "devices/virtual/vfio"
 #define CLASS_BRIDGE 0x0604 /* PCI_CLASS_BRIDGE_PCI, linux/pci_ids.h */
 #define NO_IOMMU                                                                               \
 	"turn the IOMMU on in the firmware and on the kernel's command line (intel_iommu=on), or set allowNoIOMMU in the pool, which needs CONFIG_VFIO_NOIOMMU"
@@ -98,7 +99,7 @@ int vfio_group_of(
 
 	if (rc != 0)
 		return rc < 0 ? -1 : refuse_no_iommu(addr, err);
-	unsafe = xasprintf("devices/virtual/vfio/noiommu-%u", ret->number);
+	unsafe = xasprintf(GROUPS "/noiommu-%u", ret->number);
 	ret->lacks_iommu = sysfs_has(sys_fd, unsafe);
 	return ret->lacks_iommu && !no_iommu ? refuse_no_iommu(addr, err) : 0;
 }
@@ -126,4 +127,92 @@ bool vfio_is_open(int sys_fd, const char *addr)
 	int64_t users;
 
 	return sysfs_read_number(sys_fd, path, 0, INT_MAX, &users, &none) == 0 && users > 0;
+}
+
+/* --- numbers of files --------------------------------------------------------------------- */
+
+static bool read_minor(int at, const char *group_dir, unsigned *ret)
+{
+	cleanup_free char *path = xasprintf("%s/dev", group_dir);
+	const char *colon;
+	struct err none;
+	char text[32];
+	int64_t number;
+
+	if (sysfs_read_text(at, path, text, sizeof(text), &none) < 0)
+		return false;
+	colon = strchr(text, ':');
+	if (!colon || parse_i64(colon + 1, 0, INT_MAX, &number) < 0)
+		return false;
+	*ret = (unsigned)number;
+	return true;
+}
+
+bool vfio_group_number(int sys_fd, const char *addr, unsigned *ret_group, unsigned *ret_minor)
+{
+	cleanup_free char *function = xasprintf(PCI_DEVICES "/%s", addr);
+	cleanup_free char *safe = NULL, *unsafe = NULL;
+
+	if (!read_group(sys_fd, function, ret_group))
+		return false;
+	safe = xasprintf(GROUPS "/%u", *ret_group);
+	unsafe = xasprintf(GROUPS "/noiommu-%u", *ret_group);
+	return read_minor(sys_fd, safe, ret_minor) || read_minor(sys_fd, unsafe, ret_minor);
+}
+
+static bool read_device_number(int at, const char *function, unsigned *ret)
+{
+	cleanup_free char *path = xasprintf("%s/vfio-dev", function);
+
+	return sysfs_find_numbered(at, path, "vfio", ret);
+}
+
+bool vfio_device_number(int sys_fd, const char *addr, unsigned *ret)
+{
+	cleanup_free char *function = xasprintf(PCI_DEVICES "/%s", addr);
+
+	return read_device_number(sys_fd, function, ret);
+}
+
+bool vfio_numbers_have(const struct vfio_numbers *numbers, unsigned number)
+{
+	LIST_FOR_EACH (const unsigned, each, numbers)
+		if (*each == number)
+			return true;
+	return false;
+}
+
+static bool add_group_number(void *ctx, int dir, const char *name)
+{
+	struct vfio_numbers *to = ctx;
+	unsigned number;
+
+	if (read_minor(dir, name, &number))
+		LIST_ADD(to, number);
+	return true;
+}
+
+/* The directory is missing while there is no group. */
+void vfio_group_numbers(int sys_fd, struct vfio_numbers *to)
+{
+	struct err none;
+
+	(void)sysfs_for_each_in(sys_fd, GROUPS, DT_UNKNOWN, add_group_number, to, &none);
+}
+
+static bool add_device_number(void *ctx, int dir, const char *name)
+{
+	struct vfio_numbers *to = ctx;
+	unsigned number;
+
+	if (read_device_number(dir, name, &number))
+		LIST_ADD(to, number);
+	return true;
+}
+
+void vfio_device_numbers(int sys_fd, struct vfio_numbers *to)
+{
+	struct err none;
+
+	(void)sysfs_for_each_in(sys_fd, PCI_DEVICES, DT_UNKNOWN, add_device_number, to, &none);
 }

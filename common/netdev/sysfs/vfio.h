@@ -22,3 +22,17 @@ int vfio_group_of(
 int vfio_cdev_of(int sys_fd, const char *addr, unsigned *ret, struct err *err);
 /* Whether a process has the bound function open. Unbinding would wait for it, and no signal ends that. */
 bool vfio_is_open(int sys_fd, const char *addr);
+
+/* The IOMMU group of a function that is bound to vfio-pci, and the minor number of the group's file. */
+bool vfio_group_number(int sys_fd, const char *addr, unsigned *ret_group, unsigned *ret_minor);
+/* N of its device vfioN, which is also the minor number of that file. */
+bool vfio_device_number(int sys_fd, const char *addr, unsigned *ret);
+
+struct vfio_numbers {
+	unsigned *v; /* the caller frees it */
+	size_t n;
+};
+bool vfio_numbers_have(const struct vfio_numbers *numbers, unsigned number);
+/* These add the minor numbers of all groups, and those of all PCI functions. */
+void vfio_group_numbers(int sys_fd, struct vfio_numbers *to);
+void vfio_device_numbers(int sys_fd, struct vfio_numbers *to);

@@ -3,6 +3,7 @@
 
 import concurrent.futures
 import json
+import pathlib
 import subprocess
 import uuid
 
@@ -13,7 +14,7 @@ import netclaim as nc
 import sriovlib
 import workloads
 from procs import BUILD, STATD_USER, wait_for
-from sriovlib import device_name, ip, link_of
+from sriovlib import PCI, device_name, ip, link_of
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.needs_igb]
 
@@ -90,15 +91,15 @@ class Container:
 
 
 class Node(nc.Netclaim):
-    def __init__(self, procs, rundir, lab, networks=()):
-        """networks: of children, in place of the functions."""
-        config = nc.config({"sriov": {"enabled": True}}, [POOL])
+    def __init__(self, procs, rundir, lab, networks=(), **sriov):
+        """networks: of children, in place of the functions. sriov: the manager's configuration."""
+        config = nc.config({"sriov": {"enabled": True, **sriov}}, [POOL])
         if networks:
             config["spec"] = {"draRegistrationRetryInterval": 1, "networks": networks}
         manager = "dmgr-macvlan" if networks else "dmgr-sriov"
         super().__init__(procs, rundir, config)
         self.lab, self.cdi_dir = lab, lab.run / "cdi"
-        self.start_statd(hook=False)
+        self.statd = self.start_statd(hook=False)
         self.start_netnsd()
         self._start(manager, "--sysfs-root", "/sys")
         self.start_draplugind()
@@ -226,6 +227,53 @@ def test_command_gets_the_same(node, functions):
     assert (address in functions, limit) == (True, "131072")
     assert json.loads(info)[address]["vfio"]["mount"] == "/dev/vfio/vfio"
     assert link_of(address), "it has its kernel driver again"
+
+
+def function_of(container):
+    """The function that the container's VFIO file opens; None: there is none."""
+    status, minor = container.try_to("set /dev/vfio/[0-9]*; busybox stat -c %T $1 <$1")
+    for address in (vf for pf in sriovlib.pfs() for vf in sriovlib.vfs_of(pf)):
+        path = pathlib.Path("/dev/vfio", (PCI / address / "iommu_group").resolve().name)
+        if status == 0 and path.exists() and path.stat().st_rdev & 0xFF == int(minor, 16):
+            return address
+    return None
+
+
+def test_vfio_files_after_a_reload(functions, procs, rundir, lab, background):
+    """The containers outlive their functions, and a new claim arrives while those are gone."""
+    pf = sriovlib.pfs()[0]
+    port = {"ifName": link_of(pf), "vfCount": 3, "bringUp": True}
+    node = Node(procs, rundir, lab, ifaces=[port])
+
+    def start_pod(number):
+        claim = node.prepare(functions[number], VFIO | {"vlan": 30 + number})
+        return Container(lab.pod(f"pod{number}", claim.pod_uid), "app", claim.cdi)
+
+    def start_last_pod():
+        """The kubelet, too, tries again if the repairs outlast a prepare."""
+        try:
+            return start_pod(3)
+        except AssertionError:
+            return start_pod(3)
+
+    def problems():
+        return [problem["kind"] for row in node.rows() for problem in row.get("Problems", ())]
+
+    with node.kubelet() as node.caller:
+        node.caller.register()
+        containers = {functions[number]: start_pod(number) for number in (2, 0, 1)}
+        (PCI / pf / "driver/unbind").write_text(pf)
+        try:
+            wait_for(lambda: problems().count("lost") == 3, 30, problems)
+            new = background(start_last_pod)
+            wait_for(lambda: new.done() or "could open function" in node.statd.log, 30, "a wait")
+        finally:
+            pathlib.Path("/sys/bus/pci/drivers_probe").write_text(pf)
+        wait_for(lambda: "lost" not in problems(), 60, node.rows)
+        containers[functions[3]] = new.result()
+        assert [function_of(container) for container in containers.values()] == list(containers)
+        assert "restart-needed" not in problems()
+    lab.remove_pods()
 
 
 # --- RDMA

@@ -614,7 +614,7 @@ def test_device_files_follow_the_function(adapter_node):
         again = create(node, first_port, 77)
         wait_for(lambda: groups_of(first) == {"/dev/vfio/77"}, 10, node.rows)
         assert (again.driver, again.port.vlan[0]) == ("vfio-pci", 100)
-        wait_ready(first, "Ready")
+        wait_for(lambda: condition(first, "Ready")["reason"] == "RestartNeeded", 10, node.rows)
 
 
 @pytest.mark.parametrize("failures", [1, 1000], ids=["once", "for a while"])
