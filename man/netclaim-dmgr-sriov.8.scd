@@ -149,16 +149,21 @@ _nics_ (list of up to 1024)
 
 dmgr-sriov creates VFs by these rules:
 
-- It creates _vfCount_ VFs on each listed PF that has none. Unless _onlyIfaces_ is set, it also
+- At its start it creates _vfCount_ VFs on each listed PF that has none. Unless _onlyIfaces_ is set, it also
   offers the VFs of PFs that are not listed.
 - It does not change a PF that has VFs, whatever their number, because pods may be using them.
   To change the number, wait until no pod uses one of the VFs. Then write 0 to
-  _/sys/bus/pci/devices/ADDRESS/sriov\_numvfs_.
-- If a listed interface does not exist, has no SR-IOV or does not support the number,
-  dmgr-sriov reports that and retries later. It serves the other PFs meanwhile.
-- Whenever a listed PF has lost all its VFs, as by a reload of its driver, dmgr-sriov creates them
-  again. With _anyCount_, it creates _vfCount_ VFs or the highest number that it has seen on that PF
-  since its own start, whichever is more. To keep a PF without VFs, remove it from the configuration first.
+  _/sys/bus/pci/devices/ADDRESS/sriov\_numvfs_. If the PF has not had the configured number yet,
+  dmgr-sriov then creates that number.
+- If a listed interface does not exist or has no SR-IOV, dmgr-sriov reports that and retries later.
+  It serves the other PFs meanwhile.
+- If the PF supports fewer than _vfCount_ VFs, dmgr-sriov creates as many as it supports. It reports
+  that, unless _anyCount_ is set.
+- If a PF loses its VFs and keeps its driver, somebody has removed them. dmgr-sriov reports that,
+  with the command that creates them again. It creates them itself only when it starts, when
+  its section of the configuration changes, or after the PF's driver was bound anew.
+- With _anyCount_, a PF gets _vfCount_ VFs again or the number that it had, whichever is more.
+  dmgr-sriov forgets that number when it ends.
 - If the configuration asked for no VFs and now does, dmgr-sriov exits, so that it is restarted.
 - It waits up to 15 seconds for a slow driver, or one second if the node has other VFs. Then it
   continues in the background, and offers the VFs as soon as they exist.
@@ -519,6 +524,13 @@ PF is offered as a whole NIC.
 While a process has the VF's device files open, the unprepare fails as busy, and is retried.
 dmgr-sriov serves the claims for other VFs while a driver binds, unbinds or hangs.
 
+The kernel gives each VFIO file the lowest free device number. While a claim's containers have a
+file whose device is gone, dmgr-sriov binds one VF at a time, and none that would get this number
+for another claim. If a number is free that no claim has, the lost VF with the highest number
+takes it, so that only one pod needs a restart for each such gap. If a bind results in another
+claim's number all the same, dmgr-sriov binds the kernel's driver again, and retries. That happens
+while a process keeps the file of a removed VF open.
+
 For a VF with a user-space driver, and for a VF that Multus attaches, *statctl traffic* shows
 the counters that the PF keeps for the VF. *ip -s link* shows the same counters for the PF's
 VFs. They include no error counts, and are not reset for a claim. Some drivers, such as igb, do
@@ -553,6 +565,9 @@ Soft-iWARP device of its interface. If the kernel is in exclusive mode (see *rdm
 the RDMA device moves into the pod. It returns to the host afterwards, under its previous name.
 With _attach: multus_, netclaim does not move it; that needs the CNI plugin _rdma_.
 The unprepare fails while the RDMA device is still in another network namespace.
+
+In shared mode, no claim gets a VF while the containers of another claim have the number of its
+_uverbs_ or _umad_ file. That also applies to claims without _rdma_, unless they bind the VF to vfio-pci.
 
 The kernel deletes a Soft-RoCE device when its interface moves to another network namespace.
 netclaim therefore creates the device again under the same name, first in the pod and
@@ -690,7 +705,7 @@ shows the reason among its notes for as long as it applies:
 
 ```
 Notes
-  dmgr-sriov: interface ens1f0: can have at most 8 virtual functions, not 16
+  dmgr-sriov: interface ens1f0: can have at most 8 virtual functions, not 16, so netclaim creates no more than that
 ```
 
 The manager offers the other devices meanwhile, and *statctl status* shows the manager as

@@ -384,6 +384,9 @@ _RemoteCPUs_ (Warning)
 	A container's exclusive CPUs are all on other NUMA nodes than one of its devices. The container runs,
 	and its packets cross between the nodes.
 
+_RestartNeeded_ (Warning)
+	The pod's device has new VFIO or RDMA files, which its running containers lack. Create the pod again.
+
 _RouterSilent_ (Warning)
 	The network's router answers the node, but not the pod.
 

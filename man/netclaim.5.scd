@@ -2318,6 +2318,8 @@ _conditions_
 	Meanwhile _networkData_ has no _ips_, unless the device belongs to a bond that still works. If a repair fails, the
 	message has the error. After a restart of netclaim, a repair waits until the container runtime has reported the pod again.
 
+	If the device returns with other VFIO or RDMA files, _Ready_ stays _False_, with the reason _RestartNeeded_.
+
 _data_
 	_Manager_, _Dev_ (the device's state, in the form of its manager), _Config_ (the
 	parameters), _LogicalPool_ and _ConsumedCapacity_: what is needed to restore and

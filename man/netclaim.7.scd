@@ -228,6 +228,10 @@ _not-clean_
 	netclaim could not restore the device's settings after a pod used it. The device gets a taint, and no
 	other pod gets it.
 
+_restart-needed_
+	The device has other VFIO or RDMA files than those with which the pod's containers may have started.
+	Create the pod again.
+
 _impaired_
 	The pod has its device, but a feature that the device had is missing.
 
