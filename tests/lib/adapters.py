@@ -268,6 +268,7 @@ class VfioFiles:
 
     def __init__(self, tree):
         self.tree = tree
+        self.has_cdev = False  # CONFIG_VFIO_DEVICE_CDEV
         self.numbers = {}  # by function
         self.pinned = set()  # by the open file of a group that is gone; sysfs lacks them
         self.history = []  # (number, PCI address) of each bind
@@ -283,6 +284,8 @@ class VfioFiles:
             directories.append(self.tree.path / "devices/virtual/vfio" / group.readlink().name)
         for directory in directories:
             self.tree.write(directory / "dev", f"511:{number}")
+        if not self.has_cdev:
+            (directories[0] / "dev").unlink()
 
     def remove(self, function):
         self.numbers.pop(function, None)

@@ -78,6 +78,7 @@ def owners(node):
 )
 def test_each_vfio_file_opens_its_own_function_after_a_reload(adapter_node, interface):
     node = adapter_node
+    node.simulation.vfio.has_cdev = True
     adapter, other = start(node, 3, POOL | {"vfioInterface": interface})
     uses = [prepared(node, adapter.functions[n]) for n in (2, 0, 1)]
     before = owners(node)

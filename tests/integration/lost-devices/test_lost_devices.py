@@ -602,7 +602,9 @@ def test_device_files_follow_the_function(adapter_node):
     with node.kubelet() as kubelet:
         kubelet.register()
         first = node.use(function, VFIO | {"vlan": 100})
+        node.simulation.vfio.pinned.add(0)  # so that the second claim finds a free minor number
         assert "error" not in kubelet.prepare([first.claim.ref])[first.claim.uid]
+        node.simulation.vfio.pinned.clear()
         first_port.remove_function(function)
         other = create(node, second_port, function.group)
         wait_for(lambda: faults(node, other) is not None, 10, "an inventory with the function")
