@@ -99,7 +99,7 @@ class Node(nc.Netclaim):
         manager = "dmgr-macvlan" if networks else "dmgr-sriov"
         super().__init__(procs, rundir, config)
         self.lab, self.cdi_dir = lab, lab.run / "cdi"
-        self.statd = self.start_statd(hook=False)
+        self.start_statd(hook=False)
         self.start_netnsd()
         self._start(manager, "--sysfs-root", "/sys")
         self.start_draplugind()
@@ -239,7 +239,7 @@ def function_of(container):
     return None
 
 
-def test_vfio_files_after_a_reload(functions, procs, rundir, lab, background):
+def test_vfio_files_after_a_reload(functions, procs, rundir, lab):
     """The containers outlive their functions, and a new claim arrives while those are gone."""
     pf = sriovlib.pfs()[0]
     port = {"ifName": link_of(pf), "vfCount": 3, "bringUp": True}
@@ -248,13 +248,6 @@ def test_vfio_files_after_a_reload(functions, procs, rundir, lab, background):
     def start_pod(number):
         claim = node.prepare(functions[number], VFIO | {"vlan": 30 + number})
         return Container(lab.pod(f"pod{number}", claim.pod_uid), "app", claim.cdi)
-
-    def start_last_pod():
-        """The kubelet, too, tries again if the repairs outlast a prepare."""
-        try:
-            return start_pod(3)
-        except AssertionError:
-            return start_pod(3)
 
     def problems():
         return [problem["kind"] for row in node.rows() for problem in row.get("Problems", ())]
@@ -265,12 +258,12 @@ def test_vfio_files_after_a_reload(functions, procs, rundir, lab, background):
         (PCI / pf / "driver/unbind").write_text(pf)
         try:
             wait_for(lambda: problems().count("lost") == 3, 30, problems)
-            new = background(start_last_pod)
-            wait_for(lambda: new.done() or "could open function" in node.statd.log, 30, "a wait")
+            with pytest.raises(AssertionError, match="could open function"):
+                start_pod(3)
         finally:
             pathlib.Path("/sys/bus/pci/drivers_probe").write_text(pf)
         wait_for(lambda: "lost" not in problems(), 60, node.rows)
-        containers[functions[3]] = new.result()
+        containers[functions[3]] = start_pod(3)
         assert [function_of(container) for container in containers.values()] == list(containers)
         assert "restart-needed" not in problems()
     lab.remove_pods()
