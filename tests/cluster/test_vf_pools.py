@@ -135,7 +135,11 @@ def test_networks_of_one_vf_pool_need_the_same_nodes(played):
     for networks, status in (apart, 1), (by_rack, 0):
         values = yaml.safe_dump({"networks": networks})
         done = subprocess.run(
-            [BUILD / "statctl", "check", "-"], input=values, capture_output=True, text=True
+            [BUILD / "statctl", "check", "-"],
+            input=values,
+            capture_output=True,
+            text=True,
+            check=False,
         )
         assert done.returncode == status, done.stderr
         assert ("has the same vfPool on other nodes" in done.stderr) == bool(status)

@@ -182,7 +182,9 @@ def test_parent_by_pci_address_and_range(adapter_node):
     )
     wait_for(lambda: len(node.offered()) == 4, 15, node.notes)
     assert [len(port.functions), len(other.functions)] == [4, 3]
-    wanted = zip([*port.functions[1:], other.functions[1]], ["fast", "fast", "rest", "one"])
+    wanted = zip(
+        [*port.functions[1:], other.functions[1]], ["fast", "fast", "rest", "one"], strict=True
+    )
     assert pools_of(node) == {function.device: pool for function, pool in wanted}
     node.put_peer(20)
     with use(node, port.functions[2], "vlan20") as pod:
