@@ -21,7 +21,7 @@ LINK_FILE = pathlib.Path("/run/systemd/network/99-default.link")
 def _command(name):
     libraries = f"{TREE / workloads.LIBRARIES}:{TREE / workloads.LIBRARIES}/systemd"
     loader = [TREE / workloads.LOADER, "--library-path", libraries, "--argv0", name]
-    return [*loader, TREE / "usr/bin/udevadm"]
+    return ["env", "SYSTEMD_IGNORE_CHROOT=1", *loader, TREE / "usr/bin/udevadm"]
 
 
 def _answers():
@@ -37,7 +37,7 @@ def running():
     for name in RULES:
         shutil.copy(TREE / f"usr/lib/udev/rules.d/{name}.rules", RUN / "rules.d")
     shutil.copy(TREE / "usr/lib/systemd/network" / LINK_FILE.name, LINK_FILE)
-    with subprocess.Popen(_command("systemd-udevd")) as daemon:
+    with subprocess.Popen([*_command("systemd-udevd"), "--resolve-names=never"]) as daemon:
         try:
             wait_for(lambda: (RUN / "control").exists() and _answers(), 60, "udevd")
             yield
