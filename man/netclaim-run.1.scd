@@ -123,6 +123,7 @@ the new command.
 # ENVIRONMENT
 
 The variable _NETCLAIM_INTERFACES_ lists the names of the command's interfaces, separated by spaces.
+_NETCLAIM_VFIO_ADDRESSES_ likewise lists the IP addresses of its devices on vfio-pci, if they have any.
 Like a container, the command also gets the _PCIDEVICE_ variables and the _memlockLimit_ that the
 pools of its devices define. See *netclaim*(5).
 

@@ -46,6 +46,21 @@ static bool is_further_member(const struct run_result *devices, size_t at)
 	return false;
 }
 
+static void put_addresses_without_interface(const struct run_result *devices, struct buf *to)
+{
+	cleanup_strlist struct strlist all = {0};
+	cleanup_free char *text = NULL;
+
+	LIST_FOR_EACH (const struct prepared_device, device, &devices->devices)
+		if (!device->if_name)
+			strlist_add_all(&all, &device->addresses);
+	if (all.n == 0)
+		return;
+	text = strlist_join(&all, " ");
+	buf_printf(to, "NETCLAIM_VFIO_ADDRESSES=%s", text);
+	buf_put(to, "", 1);
+}
+
 int environment_of(const struct run_result *devices, struct buf *to, struct err *err)
 {
 	cleanup_strlist struct strlist of_devices = {0}, of_resources = {0};
@@ -64,6 +79,7 @@ int environment_of(const struct run_result *devices, struct buf *to, struct err 
 			rc = add_device(device, &of_devices, err);
 	}
 	buf_put(to, "", 1);
+	put_addresses_without_interface(devices, to);
 	variables_of_resources(&of_devices, &of_resources);
 	put_all(to, &of_devices);
 	put_all(to, &of_resources);

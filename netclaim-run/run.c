@@ -131,11 +131,13 @@ static void show(const struct runner *r, const struct run_result *got, const str
 {
 	cleanup_free char *pool = packed_text(device->attributes, "pool", "string");
 	const char *of = pool && strlist_has(&got->networks, pool) ? " of network " : " of pool ";
+	cleanup_free char *addresses = strlist_join(&device->addresses, " ");
+	const bool shows_addresses = !device->if_name && device->addresses.n > 0;
 
 	if (!r->options->quiet)
-		cli_print_error("netclaim-run: %s is %s%s%s",
+		cli_print_error("netclaim-run: %s is %s%s%s%s%s",
 			device->if_name ? device->if_name : "(no interface)", device->device,
-			pool ? of : "", pool ? pool : "");
+			pool ? of : "", pool ? pool : "", shows_addresses ? ", for " : "", shows_addresses ? addresses : "");
 }
 
 static int start_command(struct runner *r, const struct run_result *got)

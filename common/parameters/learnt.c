@@ -97,6 +97,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_STR(struct learnt, entry_interface, "entryInterface", REC_OPTIONAL, 0, NULL,
 			"for a device on vfio-pci: the interface of its entry in the pod's annotation")),
+	PARAMETER_PART(NULL,
+		REC_BOOL(struct learnt, has_vlan_of_network, "vlanOfNetwork", REC_OPTIONAL,
+			"for a VF: neither its class nor its claim sets the VLAN")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

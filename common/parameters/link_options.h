@@ -205,6 +205,7 @@ struct learnt {
 	/* The interfaces of the pod's annotation whose preferred default routes come behind this link's. As with Multus,
 	 * the entry with the key default-route is first, and otherwise a later entry precedes an earlier one. */
 	struct strlist outranked;
+	struct rec_bool has_vlan_of_network;
 	char *entry_interface; /* of a device on vfio-pci, so that operatord finds its entry in the annotation */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */

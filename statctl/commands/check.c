@@ -493,6 +493,8 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 			warn_of_pool(doc, object, "networks", i, ".mode",
 				xstrdup("with source a pod receives only from sourceMACs, which a network does not have: use deviceManagerConfigs.macvlan"),
 				warnings);
+	for (size_t i = 0; i < config.spec.networks.n; i++)
+		warn_of_pool(doc, object, "networks", i, ".vfPool", network_why_not_apart(&config.spec.networks, &config.spec.networks.v[i]), warnings);
 	for (const char *const *list = (const char *const[]){"pools", "networks", NULL}; *list; list++)
 		JSON_FOR_EACH_AT (i, entry, json_object_get(spec, *list)) {
 			warn_of_bare_filter(doc, object, *list, i, entry, warnings);

@@ -77,7 +77,8 @@ static void show_node(const struct facts *f)
 
 static void show_allocation(const struct alloc_row *a, const struct facts *f)
 {
-	const char *waits = problem_find(a, PROBLEM_NAME_TAKEN) || problem_find(a, PROBLEM_RESTART_NEEDED) ? "you to create the pod again" : problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : steps[alloc_state(a)].waits;
+	const bool needs_no_sandbox = alloc_state(a) == ALLOC_PREPARED && config_driver(a->config);
+	const char *waits = problem_find(a, PROBLEM_NAME_TAKEN) || problem_find(a, PROBLEM_RESTART_NEEDED) ? "you to create the pod again" : problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : needs_no_sandbox ? NULL : steps[alloc_state(a)].waits;
 	const char *note = a->problems.n > 0 ? problem_text(a, PROBLEM_INCOMPLETE) : a->note;
 	cleanup_free char *problems = alloc_problems(a);
 	const struct history_entry *e = find_history(f, a->claim_uid);

@@ -340,6 +340,13 @@ static char *key_of(const struct completion *x, const char *resource)
 	return found ? xasprintf("%td", found - x->resources->v) : xstrdup(resource);
 }
 
+static bool is_shared(const struct completion *x, const char *resource)
+{
+	cleanup_free char *key = key_of(x, resource);
+
+	return json_integer_value(json_object_get(x->n_users, key)) > 1;
+}
+
 /* Borrowed; NULL: only one network has these VFs. */
 static const char *pool_of(const struct completion *x, const char *resource, size_t group)
 {
@@ -347,7 +354,7 @@ static const char *pool_of(const struct completion *x, const char *resource, siz
 			  *of_group = xasprintf("%s %zu", key, group);
 	const char *bare = strchr(resource, '/') ? strchr(resource, '/') + 1 : resource;
 
-	if (json_integer_value(json_object_get(x->n_users, key)) < 2)
+	if (!is_shared(x, resource))
 		return NULL;
 	if (!json_object_get(x->pools, of_group)) {
 		cleanup_free char *wanted = group ? xasprintf("%s-vfs-%zu", bare, group + 1)
@@ -366,6 +373,9 @@ static void add_entries(const struct completion *x, struct definition *d, const 
 	const struct vf_resource *found = vf_resources_find(x->resources, resource);
 	struct vf_groups groups;
 
+	if (resource && !json_object_get(network, "vlan") && is_shared(x, resource))
+		section_remark(&s, NULL, REMARK_NOTE,
+			"it has no VLAN and shares its VFs, so a pod that tags its own frames reaches the other VLANs, as with sriov-cni");
 	if (!found) {
 		(void)json_array_append_new(x->entries,
 			with_vfs(network, json_pack("{ss*}", "vfPool",
@@ -378,7 +388,7 @@ static void add_entries(const struct completion *x, struct definition *d, const 
 			make_entry(&s, network, &groups.v[i], pool_of(x, resource, i)));
 	if (groups.is_incomplete)
 		section_remark(&s, NULL, REMARK_INCOMPLETE,
-			"the network lacks something of the resource %s: see the remarks about that",
+			"some settings of the resource %s were not converted: see its remarks",
 			resource);
 	vf_groups_fini(&groups);
 }

@@ -459,7 +459,7 @@ static void check_problems(const struct diagnosis *d)
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			report_bad(d->report, "problem",
-				"remove the cause that the message names. netclaim then updates the pod by itself",
+				"follow the message's advice, or remove the cause that it names; netclaim then updates the pod by itself",
 				"%s", problem_text(d->row, *kind));
 	if (note && d->row->lacks_host_route.v)
 		report_bad(d->report, "problem",

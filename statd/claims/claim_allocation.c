@@ -344,8 +344,11 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 	const char *request = item->result->request;
 
 	if (merge_source(configs, true, request, &item->config, err) < 0 ||
-		merge_source(configs, false, request, &item->config, err) < 0 ||
-		defaults_take(pool, NULL, &item->config, err) < 0 ||
+		merge_source(configs, false, request, &item->config, err) < 0)
+		return -1;
+	if (pool && pool->is_network && item->manager && item->manager->kinds & KIND_VF && !item->config.vlan.set)
+		config_learnt(&item->config)->has_vlan_of_network = (struct rec_bool){true, true};
+	if (defaults_take(pool, NULL, &item->config, err) < 0 ||
 		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;

@@ -214,7 +214,7 @@ static char *path_as_written(const struct source *src, const char *path)
 	if ((is_pool || str_has_prefix(path, "spec.addressPools[")) && !node_at(src->written, entry))
 		JSON_FOR_EACH_AT (i, network, node_at(src->written, "spec.networks"))
 			if (str_equal(text_at(network, "name"), text_at(node_at(src->root, entry), "name")))
-				return xasprintf("spec.networks[%zu].%s", i, is_pool ? "parent" : "ranges");
+				return xasprintf("spec.networks[%zu].%s", i, !is_pool ? "ranges" : strstr(path, "].vfPool") ? "vfPool" : "parent");
 	return xstrdup(path);
 }
 

@@ -138,6 +138,17 @@ bool network_can_be_shared(const struct network *n)
 	return n->type.v < NETWORK_SRIOV && !str_equal(n->mode, "passthru");
 }
 
+char *network_why_not_apart(const struct network_list *networks, const struct network *n)
+{
+	LIST_FOR_EACH (const struct network, other, networks)
+		if (!n->vlan.set && other->vlan.set && n->pool.vf_pool &&
+			str_equal(n->pool.vf_pool, other->pool.vf_pool))
+			return xasprintf(
+				"this network has no vlan, so a pod with NET_ADMIN, NET_RAW or DPDK can tag its own frames and reach network %s: give this network a vlan, or allow only trusted pods in its limits",
+				other->name);
+	return NULL;
+}
+
 static int check_functions(const struct network *n, struct err *err)
 {
 	const char *type = network_type_names[n->type.v];
@@ -154,7 +165,8 @@ static int check_functions(const struct network *n, struct err *err)
 			type);
 	if (n->count.set && n->count.v <= range.last)
 		return err_set(err, ERR_INVALID,
-			"count: is the number of all VFs of the port if parent has a range, so it must be at least %" PRId64,
+			"count: must be at least %" PRId64
+			": with a range in parent, it is the total number of VFs of the port",
 			range.last + 1);
 	return 0;
 }

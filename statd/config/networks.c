@@ -26,7 +26,7 @@ struct expansion {
 	const struct rec_source *of_file;
 	json_t *spec;
 	json_t *pools, *address_pools; /* name -> the path of what has it */
-	json_t *parents; /* a parent -> the name of the network that has it first; true for a port */
+	json_t *parents; /* a parent -> the first network that has it; a PF -> true, once ifaces lists it */
 	const struct network_list *networks;
 	int64_t default_children;
 	const struct ip_set *fixed; /* the fixed addresses of all networks */

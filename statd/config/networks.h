@@ -66,6 +66,8 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 void networks_mark_pools(const struct network_list *networks, struct pool_list *pools,
 	struct address_pool_list *address_pools);
 
+/* Why the pods of a network without a VLAN can reach another network of its vfPool; NULL if they cannot. The caller frees the text. */
+char *network_why_not_apart(const struct network_list *networks, const struct network *n);
 /* Whether one device with capacity can stand for all that the network has on a node. */
 bool network_can_be_shared(const struct network *n);
 /* Whether its devices are VFs. */

@@ -46,7 +46,7 @@ static const struct network *first_of_pool(
 	return first;
 }
 
-/* Whether the network stands for a share of this port. */
+/* Whether the network has VFs of this port, and is the first of its vfPool or has none. */
 static bool has_share_of(
 	const struct network_list *networks, const struct network *network, const char *port)
 {

@@ -271,11 +271,31 @@ static json_t *take(const struct choice *c, const struct request *r, const struc
 		"device", device->name, "shareID", share_id, "consumedCapacity", consumed));
 }
 
-static int choose(struct choice *c, const struct request *r, struct err *err)
+/* Whether one of the claim's devices, from this index on, is a VF of the same port. */
+static bool has_port_of(const struct choice *c, size_t first, const struct device *device)
+{
+	for (size_t i = first; device->part_of && i < c->devices.n; i++)
+		if (str_equal(device_row_get(c->rules->tables, c->devices.v[i])->device->part_of, device->part_of))
+			return true;
+	return false;
+}
+
+/* A claim cannot have a constraint here, and the members of a bond must be on different ports. */
+static bool wants_other_ports(const struct devices *wanted, const struct request *r, const struct pool *pool)
+{
+	LIST_FOR_EACH (const struct config, config, &wanted->config)
+		if (json_at(config->opaque, "parameters", "bond") && (config->requests.n == 0 || strlist_has(&config->requests, r->name)))
+			return true;
+	return pool && pool->parameters && pool->parameters->bond;
+}
+
+static int choose(struct choice *c, const struct devices *wanted, const struct request *r, struct err *err)
 {
 	const size_t n = r->exactly->count.set ? (size_t)r->exactly->count.v : 1;
 	cleanup_free char *pool = pool_of_class(r->exactly->class, c->rules->driver_name);
 	const struct pool *sharing = find_in_vf_pool(c->rules, pool);
+	const size_t first = c->devices.n;
+	const bool is_bond = n > 1 && wants_other_ports(wanted, r, c->rules->pools ? pool_find(c->rules->pools, pool) : NULL);
 	const char *published = sharing ? sharing->vf_pool : pool;
 	const struct table_row *at = table_first(c->rules->tables->devices);
 	const struct device_row *faulty = NULL;
@@ -284,7 +304,7 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 
 	for (; at && found < n; at = table_next(at)) {
 		const struct device_row *row = device_row_of(at);
-		json_t *result = str_equal(row->pool, published) ? take(c, r, row->device) : NULL;
+		json_t *result = str_equal(row->pool, published) && !(is_bond && has_port_of(c, first, row->device)) ? take(c, r, row->device) : NULL;
 
 		in_pool += str_equal(row->pool, published);
 		if (result && has_taint(row)) {
@@ -305,15 +325,15 @@ static int choose(struct choice *c, const struct request *r, struct err *err)
 			"no %s \"%s\" has devices; 'statctl pools' lists the %ss", noun, pool, noun);
 	if (faulty)
 		return refuse_faulty(faulty, noun, pool, err);
-	return err_set(err, ERR_BUSY, "needs %zu device%s%s, but %s \"%s\" has %zu available (%zu in total)",
-		n, plural(n), r->exactly->capacity ? " with this capacity left" : "", noun, pool, found,
-		in_pool);
+	return err_set(err, ERR_BUSY, "needs %zu device%s%s, but %s \"%s\" has %zu available (%zu in total%s)",
+		n, plural(n), r->exactly->capacity ? " with this capacity left" : is_bond ? " on different ports" : "", noun, pool, found,
+		in_pool, sharing ? ", which it shares with the others of its vfPool" : "");
 }
 
 static int choose_all(struct choice *c, const struct devices *wanted, struct err *err)
 {
 	for (size_t i = 0; i < wanted->requests.n; i++)
-		if (choose(c, &wanted->requests.v[i], err) < 0)
+		if (choose(c, wanted, &wanted->requests.v[i], err) < 0)
 			return err_wrap(err, "request %s", wanted->requests.v[i].name);
 	return 0;
 }

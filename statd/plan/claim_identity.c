@@ -15,7 +15,7 @@
 #define MAC_MULTICAST  0x01u
 #define MAC_LOCAL      0x02u
 #define MAX_SIBLINGS   1024                     /* ordinals that are tried */
-#define OWN_STABLE_MAC "interface.hardwareAddr" /* as which own_parameters lists it */
+#define OWN_STABLE_MAC "interface.hardwareAddr" /* the name of stableMAC in own_parameters */
 
 /* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
 char *device_identity_mac(const struct device_identity *identity)

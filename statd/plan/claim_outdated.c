@@ -159,12 +159,35 @@ char *row_outdated_parent(const struct tables *tables, const struct alloc_row *r
 	return outdated_attribute(tables, row, ATTRIBUTE_PARENT, "parent");
 }
 
+/* Whether the VLAN differs from that of the device, so that the claim or its class has chosen it (limits_bind_vlan()). */
+static bool has_own_vlan(const struct alloc_row *row)
+{
+	json_auto_t *all = packed_open(row->prepared->attributes);
+
+	return row->config->vlan.set &&
+	       row->config->vlan.v != json_integer_value(json_at(all, ATTRIBUTE_VLAN, "int"));
+}
+
+char *row_outdated_vlan_of_vf(const struct node_config_spec *spec, const struct alloc_row *row)
+{
+	const struct pool *pool = pool_of_row(spec, row);
+	const int64_t had = row->config->vlan.v;
+	const int64_t has = pool && pool->parameters ? pool->parameters->vlan.v : 0;
+	cleanup_free char *old = NULL, *now = NULL;
+
+	if (!pool || !pool->is_network || !learnt_of(row->config)->has_vlan_of_network.v ||
+		had == has)
+		return NULL;
+	old = had ? xasprintf("%lld", (long long)had) : xstrdup("none");
+	now = has ? xasprintf("%lld", (long long)has) : xstrdup("none");
+	return xasprintf("its VLAN is %s, but a new pod would get %s", old, now);
+}
+
 /* The mode of an ipvlan is left out: it may follow the node's own ipvlan interfaces. */
 char *row_outdated_link(const struct tables *tables, const struct alloc_row *row)
 {
-	char *why = row->config->vlan.set
-			    ? NULL
-			    : outdated_attribute(tables, row, ATTRIBUTE_VLAN, "VLAN");
+	char *why = has_own_vlan(row) ? NULL
+				      : outdated_attribute(tables, row, ATTRIBUTE_VLAN, "VLAN");
 
 	if (why || config_interface_type(row->config) != INTERFACE_PASSTHROUGH)
 		return why;

@@ -21,6 +21,8 @@ char *row_outdated_parent(const struct tables *tables, const struct alloc_row *r
 char *row_outdated_link(const struct tables *tables, const struct alloc_row *row);
 /* Either of these. */
 char *row_outdated_child(const struct tables *tables, const struct alloc_row *row);
+/* Whether a VF has another VLAN than its network now. A VF from 0.6.0 or an earlier release is not judged. */
+char *row_outdated_vlan_of_vf(const struct node_config_spec *spec, const struct alloc_row *row);
 char *row_removed_network(const struct node_config *config, const struct tables *tables,
 	const struct alloc_row *row);
 bool row_runs_on_outdated_child(const struct tables *tables, const struct alloc_row *row);

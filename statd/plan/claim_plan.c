@@ -411,7 +411,7 @@ static const struct pool *find_pool(const struct making *m, const struct plan_it
 	return pool ? pool : pool_resolve(m->rules->pools, item->manager, device, NULL);
 }
 
-/* Replaces a pool of a vfPool by the one that the item's class names, or else its claim. An allocation has chosen already. */
+/* For a shared VF, sets *pool to the network that the class names, or else the claim. An existing allocation keeps its network. */
 static int choose_in_vf_pool(const struct making *m, const struct plan_item *item, const struct pool **pool, struct err *err)
 {
 	const char *name = own_configs_pool(&m->configs, item->result->request);

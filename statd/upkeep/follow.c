@@ -140,8 +140,10 @@ static int check_what_is_kept(
 	why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
 	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */
 		why = row_outdated_child(&s->tables, row);
+	if (!why)
+		why = row_outdated_vlan_of_vf(&s->config.spec, row);
 	return why ? err_set(err, ERR_INVALID,
-			     "%s. A running pod keeps its address and its link: create the pod again.",
+			     "%s. A running pod keeps its address and its link: create the pod again",
 			     why)
 		   : 0;
 }

@@ -150,6 +150,15 @@ def test_setting_that_a_running_pod_keeps(node, fields, is_in_force):
         assert is_in_force(use) and addresses_of(use.pod)[0] == "192.0.2.201"
 
 
+@pytest.mark.in_vm
+def test_mark_of_another_vlan(node):
+    use = started(node, LAN | {"vlan": 20, "conflictDetection": False})
+    change(node, use, LAN | {"vlan": 21, "conflictDetection": False})
+    wait_for(
+        lambda: "its VLAN is 20, but a new pod would get 21" in str(node.rows()), 10, node.rows
+    )
+
+
 def test_range_is_replaced_by_a_plugin_and_that_is_renumbered(node, world):
     def by_plugin(subnet, **more):
         ipam = {"type": "host-local", "ranges": [[{"subnet": subnet}]]} | node.plugin_state()

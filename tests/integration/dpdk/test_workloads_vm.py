@@ -167,7 +167,8 @@ def test_variables_list_the_devices_of_the_container(node, functions):
 
 
 def test_command_gets_the_same(node, functions):
-    config = [{"opaque": {"driver": nc.DRIVER, "parameters": VFIO}}]
+    parameters = VFIO | {"ipv4Addr": "10.9.0.7/24"}
+    config = [{"opaque": {"driver": nc.DRIVER, "parameters": parameters}}]
     devices = {
         "requests": [{"name": "nic", "exactly": {"deviceClassName": "lan"}}],
         "config": config,
@@ -177,11 +178,11 @@ def test_command_gets_the_same(node, functions):
     path.write_text(
         json.dumps(claim | {"metadata": {"name": "dpdk"}, "spec": {"devices": devices}})
     )
-    script = f"echo ${VARIABLE} ${VARIABLE}_INFO; ulimit -l"
+    script = f"echo ${VARIABLE} ${VARIABLE}_INFO $NETCLAIM_VFIO_ADDRESSES; ulimit -l"
     options = ["--statd-user", STATD_USER, "--runtime-dir", node.runtime_dir, "--claim", path]
     command = [BUILD / "netclaim-run", *options, "--", "sh", "-c", script]
-    address, info, limit = subprocess.check_output(command, text=True).split()
-    assert (address in functions, limit) == (True, "131072")
+    address, info, ips, limit = subprocess.check_output(command, text=True).split()
+    assert (address in functions, ips, limit) == (True, "10.9.0.7/24", "131072")
     assert json.loads(info)[address]["vfio"]["mount"] == "/dev/vfio/vfio"
     assert link_of(address), "it has its kernel driver again"
 

@@ -133,6 +133,52 @@ def test_networks_begin_to_share_under_a_running_pod(adapter_node):
 
 
 @needs_root
+def test_pod_is_marked_while_its_network_has_another_vlan(adapter_node):
+    node = adapter_node
+    first, second = node.simulation.add("ice", "port0", 2).functions
+    network = vlan(20, range="10.9.0.20-29")
+    start(node, network)
+    by_class = Use(node, second.device, None)
+    config = by_class.claim.object["status"]["allocation"]["devices"]["config"]
+    config.append(nc.opaque({"pool": "vlan20", "vlan": 77}, source="FromClass"))
+    by_class.claim.write()
+
+    def marks():
+        return ["its VLAN is 20, but a new pod would get 21" in str(row) for row in node.rows()]
+
+    with use(node, first, "vlan20") as pod, by_class:
+        for number, wanted in (21, [True, False]), (20, [False, False]):
+            node.change_spec(networks=[network | {"vlan": number}])
+            pod.attach()  # as nrihookd does for a new statd
+            by_class.attach()
+            wait_for(lambda wanted=wanted: marks() == wanted, 10, node.rows)
+        assert not any(row.get("Problems") for row in node.rows())
+
+
+@needs_root
+def test_bond_of_a_command_gets_vfs_of_two_ports(adapter_node):
+    node = adapter_node
+    for name in "port0", "port1":
+        node.simulation.add("ice", name, 2)
+    node.configure(nc.config({}, []) | {"spec": {"networks": [vlan(20, parent="port?")]}})
+    node.start_daemons("netnsd", "dmgr-sriov", statd=["--standalone"])
+    run = [BUILD / "netclaim-run", "--runtime-dir", node.runtime_dir, "--statd-user", nc.STATD_USER]
+
+    def refusal_of_bond(count):
+        request = {"name": "net", "exactly": {"deviceClassName": "vlan20", "count": count}}
+        config = {"opaque": {"driver": nc.DRIVER, "parameters": {"bond": {}, "podIfName": "net1"}}}
+        claim = {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim"}
+        claim["spec"] = {"devices": {"requests": [request], "config": [config]}}
+        path = node.directory / "claim.json"
+        path.write_text(json.dumps(claim))
+        argv = node.host.inside(*run, "--claim", path, "--", "true")
+        return subprocess.run(argv, capture_output=True, text=True, check=False).stderr
+
+    assert "same port" not in refusal_of_bond(2)
+    assert '3 devices on different ports, but network "vlan20" has 2' in refusal_of_bond(3)
+
+
+@needs_root
 def test_pod_keeps_its_network_over_a_boot(adapter_node):
     """The first network of the VF pool is another one."""
     node = adapter_node
@@ -199,10 +245,10 @@ APART = {"type": "sriov", "name": "b"}
     [
         (vlan(21, parent="port1"), "[1].parent: differs from that of network vlan20"),
         (vlan(21, count=4), "[1].count: differs from that of network vlan20"),
-        (vlan(21, vfPool="vlan20", parent="port1"), "is also the name of network vlan20"),
+        (vlan(21, vfPool="vlan20", parent="port1"), ".vfPool: is also the name of network"),
         ({"name": "b", "vfPool": "fast"}, "vfPool: is for the type sriov"),
         (APART | {"parent": "port0#3-9"}, "[1].parent: has some of the VFs of network vlan20"),
-        (APART | {"parent": "port0#4-9", "count": 9}, "count: is the number of all VFs"),
+        (APART | {"parent": "port0#4-9", "count": 9}, "count: must be at least 10"),
         ({"name": "b", "parent": "eth0#1"}, "parent: has a range of VFs, and the type is macvlan"),
         *(
             (APART | {"parent": f"port0#{numbers}"}, "must end in one VF or one range")
@@ -214,6 +260,12 @@ def test_mistake_names_its_field(second, mistake):
     shared = {"parent": "port0#0-3"} if second.get("parent", "").startswith("port0#") else {}
     done = check(vlan(20, **shared), second)
     assert done.returncode == 1 and mistake in done.stderr, done.stderr
+
+
+def test_network_without_a_vlan_gets_a_warning():
+    done = check(vlan(20), SHARING | {"name": "open"})
+    assert done.returncode == 0 and "can tag its own frames and reach network vlan20" in done.stderr
+    assert "tag" not in check(vlan(20), vlan(21)).stderr
 
 
 def test_pools_of_the_long_form_need_the_same_filter():
