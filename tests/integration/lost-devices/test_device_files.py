@@ -74,7 +74,7 @@ def owners(node):
 
 
 @pytest.mark.parametrize(
-    "interface", ["group", pytest.param("cdev", marks=pytest.mark.second_tier)]
+    "interface", ["group", pytest.param("cdev", marks=pytest.mark.second_tier("virtual functions"))]
 )
 def test_each_vfio_file_opens_its_own_function_after_a_reload(adapter_node, interface):
     node = adapter_node
@@ -111,7 +111,7 @@ def test_one_pod_needs_a_restart_if_a_lower_number_is_free(adapter_node):
     new.prepare()
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_two_functions_of_one_claim_keep_their_files(adapter_node):
     node = adapter_node
     adapter, _ = start(node, 2)
@@ -124,7 +124,7 @@ def test_two_functions_of_one_claim_keep_their_files(adapter_node):
     assert owners(node) == before
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_bind_that_gets_an_unexpected_number_is_undone(adapter_node):
     """A process that keeps its old file open keeps the number, too."""
     node = adapter_node
@@ -142,7 +142,7 @@ def test_bind_that_gets_an_unexpected_number_is_undone(adapter_node):
 
 
 @pytest.mark.parametrize("is_recorded", [True, False], ids=["recorded", "older record"])
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_functions_that_the_administrator_binds_in_another_order(adapter_node, is_recorded):
     node = adapter_node
     first, second = node.simulation.add("ice", "port0", 2).functions
@@ -218,7 +218,7 @@ def test_no_claim_gets_a_function_whose_rdma_file_another_pod_has(adapter_node, 
     new.prepare()
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_functions_that_get_their_guids_again_keep_their_rdma_files(adapter_node, rdma):
     """Side by side, the faster driver would take the lower number."""
     node = adapter_node
@@ -236,7 +236,7 @@ def test_functions_that_get_their_guids_again_keep_their_rdma_files(adapter_node
     assert uverbs(rdma) == before
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_child_waits_while_another_pod_has_the_rdma_file_of_its_parent(adapter_node, rdma):
     node = adapter_node
     parents = rdma.add("mlx5", "port0", 2).functions

@@ -41,7 +41,7 @@ def test_removed_vfs_return_only_with_the_driver(adapter_node):
     assert REMOVED not in adapter_node.notes()
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_removed_vfs_return_with_another_configuration_or_a_start(adapter_node):
     node = adapter_node
     adapter = node.simulation.add("ice", "port0")
@@ -56,7 +56,7 @@ def test_removed_vfs_return_with_another_configuration_or_a_start(adapter_node):
     wait_devices(node, 3)
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_removal_makes_way_for_a_changed_count(adapter_node):
     node = adapter_node
     adapter = node.simulation.add("ice", "port0", 3)
@@ -70,7 +70,7 @@ def test_removal_makes_way_for_a_changed_count(adapter_node):
     wait_for(lambda: len(adapter.functions) == 2 and adapter.functions != old, 30, node.notes)
 
 
-@pytest.mark.second_tier
+@pytest.mark.second_tier("virtual functions")
 def test_reload_restores_the_number_that_the_administrator_chose_last(adapter_node):
     node = adapter_node
     adapter = node.simulation.add("ice", "port0", 12)
