@@ -101,7 +101,7 @@ def test_remarks_say_what_the_input_lacks():
     done = Result(LAN, policy(networks="storage"), policy("plain") | {"kind": "NetworkPolicy"})
     assert "default/storage is not among the converted definitions" in done.errors
     assert "add the definition to the input" in done.errors
-    assert "only a NetworkAttachmentDefinition or MultiNetworkPolicy is converted" in done.errors
+    assert "passed over: only a NetworkAttachmentDefinition, MultiNetworkPolicy" in done.errors
     assert (done.filters, done.status) == ({"lan": {}}, INCOMPLETE)
 
 
