@@ -28,6 +28,7 @@ TESTS_OF = {
     "common/kube/objects/address_subnets.c": ["address_parts"],
     "common/manager/routing/answer_plan.c": ["cluster_plan"],
     "common/manager/routing/cluster_plan.c": ["cluster_plan"],
+    "common/manager/routing/link_router.c": ["cluster_plan"],
     "statd/addresses/claim_addresses.c": ["claim_addresses", "claim_follow"],
     "statd/addresses/claim_routes.c": ["claim_routes", "claim_follow"],
     "statd/addresses/pool_subnets.c": ["claim_routes", "claim_addresses"],

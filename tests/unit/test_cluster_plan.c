@@ -8,6 +8,7 @@
 #include <netinet/in.h>
 
 #include "common/manager/routing/answer_plan.h"
+#include "common/manager/routing/link_router.h"
 #include "common/manager/routing/link_rules.h"
 #include "tests/unit/links.h"
 #include "tests/unit/unit.h"
@@ -821,7 +822,7 @@ START_TEST(plan_of_a_pod)
 				(struct link_address){.local = ip_prefix_from(addresses[i])});
 		if (c->has_host_access)
 			add_neighbors(&links[i].neighbors);
-		links[i].router = answer_plan_router(&cluster, &pod, &links[i]);
+		links[i].router = link_router_route(&cluster, &pod, &links[i]);
 		ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &links[i], &plan, &err),
 			c->fails ? -1 : 0);
 	}
@@ -948,7 +949,7 @@ START_TEST(plan_is_limited)
 	pod_init(&pod, infos);
 	config_init(&config, "10.0.0.5/8", NULL, NULL);
 	LIST_ADD(&link.addresses, (struct link_address){.local = ip_prefix_from("10.0.0.5/8")});
-	link.router = answer_plan_router(&cluster, &pod, &link);
+	link.router = link_router_route(&cluster, &pod, &link);
 	ck_assert_int_eq(cluster_plan_add(&cluster, &pod, &link, &plan, &err), 0);
 	ck_assert_uint_eq(plan.rules.n,
 		2 + 200 + 1); /* for eth0's address, the node's addresses, and the Services */

@@ -8,10 +8,6 @@
 
 #include "common/manager/routing/cluster_plan.h"
 
-/* The default route for packets from the link's addresses. Its gateway is none if the link has no router. */
-struct link_route answer_plan_router(const struct link_cluster *cluster,
-	const struct pod_routing *pod, const struct claimed_link *link);
-
 /* Adds what all claimed links of a pod need. They have their routers, and cluster_plan_add() has seen them. */
 void answer_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
 	const struct claimed_link *links, size_t n_links, struct cluster_plan *to);

@@ -51,7 +51,7 @@ struct claimed_link {
 	struct neighbor_list neighbors;
 	struct address_list addresses;
 	bool overlaps; /* cluster_plan_add() has found that it may share peers with eth0, in this family */
-	struct link_route router; /* answer_plan_router() for the family that is planned */
+	struct link_route router; /* link_router_route() for the family that is planned */
 	struct strlist
 		*answers; /* the plans add the addresses of struct udp_answers; may be NULL */
 };

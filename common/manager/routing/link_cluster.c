@@ -16,6 +16,7 @@
 #include "common/base/log.h"
 #include "common/manager/routing/answer_plan.h"
 #include "common/manager/origin/link_mark.h"
+#include "common/manager/routing/link_router.h"
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/pod_routes.h"
@@ -282,7 +283,7 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 	LIST_FOR_EACH (struct claimed_link, link, links) {
 		if (pod_routes_add_link(pod, link, err) < 0)
 			return -1;
-		link->router = answer_plan_router(c, pod, link);
+		link->router = link_router_route(c, pod, link);
 		needs_own_routes |= cluster_plan_may_add(c, link);
 	}
 	return pod_routes_add_own(pod, present, needs_own_routes, err);
