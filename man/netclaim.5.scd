@@ -1531,6 +1531,21 @@ _sourceRoutingOnly_ (boolean)
 	Normally only answers, and sockets that are bound to the interface or its address, use it. The interface ignores
 	router advertisements, and its _rp\_filter_ is 2. Not with _defaultRoute: Preferred_.
 
+_plain_ (boolean)
+	With _true_, the interface gets its addresses and routes, but netclaim adds none of its own routing
+	rules, routing tables or nftables tables for it. The default is _false_.
+
+	The interface gets none of the rules and tables that *Routing* and *What stays on eth0* describe, as with the CNI plugins. So an
+	answer follows the main table, a UDP server that listens on all addresses answers from the address that the
+	kernel chooses, and the interface's routes also take the node's and the cluster's addresses that they cover.
+	If the pod sets the interface down, netclaim does not restore its routes. The claim's own _rules_, routes with a
+	_table_, and packet filters still apply. Not with _sourceRouting_, _sourceRoutingOnly_, _vrf_ or _defaultRoute: Preferred_.
+
+	Once a network namespace has had a routing rule, the kernel looks up its routes in a slower way until it ends.
+	So a pod is only as fast as one of the CNI plugins if all its interfaces have been plain from its start. A running
+	pod follows a change of _plain_; connections that have needed the rules then break. Beside an ordinary interface,
+	the rules for that interface also keep the answers from the address of eth0 off the plain one.
+
 _name_ (text)
 	Another spelling of _podIfName_, with the same default. Use one of them.
 

@@ -247,6 +247,10 @@ PARAMETERS_OF(interface_fields){
 			REC_OPTIONAL,
 			"With `true`, `sourceRouting` applies and the main table gets no route of the "
 			"interface. The default is `false`.")),
+	PARAMETER(KINDS_WITH_LINK, SCOPE_NETWORK, LIMIT_NAME_ONLY, "plain $",
+		REC_BOOL(struct interface_options, plain, "plain", REC_OPTIONAL,
+			"With `true`, the interface gets its addresses and routes, but netclaim adds none of its own "
+			"routing rules, routing tables or nftables tables for it. The default is `false`.")),
 	OF_MEMBER(NULL,
 		REC_STR(struct interface_options, name, "name", REC_OPTIONAL, 0,
 			check_pod_if_name,
@@ -283,6 +287,13 @@ static int check_interface(const void *rec, struct err *err)
 	if (i->ipvlan && i->type.set && i->type.v != INTERFACE_IPVLAN)
 		return err_set(err, ERR_INVALID, "ipvlan: has no effect with the type %s",
 			interface_type_names[i->type.v]);
+	if (i->plain.v && (by_source || i->vrf))
+		return err_set(err, ERR_INVALID,
+			"plain: cannot be used with %s, which needs a routing table and rules: remove one of them",
+			by_source ? by_source : "vrf");
+	if (i->plain.v && i->default_route.v == DEFAULT_ROUTE_PREFERRED)
+		return err_set(err, ERR_INVALID,
+			"plain: cannot be used with defaultRoute: Preferred, which needs routing rules to keep the cluster reachable: remove one of them, and list the interface's destinations in routes");
 	if (by_source && i->vrf)
 		return err_set(err, ERR_INVALID,
 			"%s: an interface in a VRF has a table already: remove one of them",

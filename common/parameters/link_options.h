@@ -76,6 +76,7 @@ struct interface_options {
 	struct rec_bool dhcp; /* becomes addressing */
 	struct REC_ENUM_OF(enum default_route) default_route;
 	struct rec_bool source_routing, source_routing_only;
+	struct rec_bool plain; /* the link gets no plan of rules and tables, and no canary */
 	struct vrf_option *vrf;
 	struct rec_bool disable_ebpf;
 	struct rec_bool stays_down;

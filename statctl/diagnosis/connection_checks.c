@@ -30,6 +30,11 @@ static const char *unless_explained(const struct diagnosis *d, const char *cure)
 		       : cure;
 }
 
+static bool is_plain(const struct diagnosis *d)
+{
+	return config_interface(d->row->config)->plain.v;
+}
+
 /* --- the network's subnet and family ------------------------------------------------------ */
 
 static bool is_in_subnet(const struct diagnosis *d)
@@ -174,7 +179,9 @@ static bool blame_host_access(const struct diagnosis *d)
 			no_access);
 	else if (is_hidden_from_node(d))
 		report_bad(d->report, "route",
-			"set hostAccess: true in a macvlan network, or call the pod's cluster address",
+			is_plain(d)
+				? "set hostAccess: true in a macvlan network, or remove interface.plain and call the pod's cluster address"
+				: "set hostAccess: true in a macvlan network, or call the pod's cluster address",
 			"%s is %s, which cannot reach a macvlan or ipvlan on the node's interface",
 			PEER(d),
 			d->found.is_node.v ? "the pod's own node" : "a pod of the same node");
@@ -209,13 +216,19 @@ static const char *cure_of_missing_router(const struct diagnosis *d)
 static void blame_stray_answers(const struct diagnosis *d, const struct way *out)
 {
 	const struct way *unbound = d->found.ways->unbound;
-	const bool lacks_router = !d->found.router && !is_in_subnet(d) &&
-				  (out->refusal || out->role.v == ROLE_CLUSTER);
+	const bool lacks_route =
+		!is_in_subnet(d) && (out->refusal || out->role.v == ROLE_CLUSTER);
 	cleanup_free char *by = out->refusal ? NULL : describe_way(out);
 
 	if (is_in_other_subnet(d))
 		blame_subnet(d);
-	else if (lacks_router)
+	else if (lacks_route && is_plain(d))
+		report_bad(d->report, "route",
+			unless_explained(d,
+				"add the client's subnet to the network, as in routes: [{destination: SUBNET, viaRouter: true}], or remove interface.plain"),
+			"%s is in another subnet, and with interface.plain the pod has no routing rule that sends the answers by %s",
+			PEER(d), d->row->pod_if_name);
+	else if (lacks_route && !d->found.router)
 		report_bad(d->report, "route", unless_explained(d, cure_of_missing_router(d)),
 			"%s is in another subnet, and the network has no router for the answers",
 			PEER(d));
@@ -291,6 +304,13 @@ static void show_other_way(const struct diagnosis *d, const struct connection_wa
 		"packets to %s leave %s, and not by this interface%s", PEER(d), by, why);
 }
 
+/* The node may also have an address on a second adapter in the same LAN, and then answers there. */
+static bool is_cut_off_from_node(const struct diagnosis *d, const struct way *out)
+{
+	return is_plain(d) && d->found.is_node.v && is_hidden_from_node(d) &&
+	       out->role.v == ROLE_OWN && !out->gateway && out->next_hop.v != HOP_ANSWERS;
+}
+
 /* An IPv6 socket keeps the route that it has got without a source for a while, so a refusal there is not certain. */
 static void check_outbound_route(const struct diagnosis *d)
 {
@@ -308,6 +328,11 @@ static void check_outbound_route(const struct diagnosis *d)
 			->drops_connection = !ip_prefix_is_v6(&d->peer->address);
 	else if (w->out->role.v == ROLE_LOCAL)
 		report_good(d->report, "route", "%s is the pod's own address", PEER(d));
+	else if (is_cut_off_from_node(d, w->out))
+		report_bad(d->report, "route",
+			"set hostAccess: true in a macvlan network, or remove interface.plain",
+			"%s is the pod's own node. With interface.plain its packets leave by %s, and a macvlan or ipvlan cannot reach its parent",
+			PEER(d), d->row->pod_if_name);
 	else if (w->out->role.v == ROLE_OWN)
 		check_own_way(d, w->out, "packets to");
 	else

@@ -635,7 +635,7 @@ static bool renew_canary(const struct link_setup *s, const struct link_info *lin
 		return false;
 	if (is_needed)
 		canary = link_canary_read(s->pod, link->ifindex);
-	else if (has_changed(s, "routes") || has_changed(s, "neighbors"))
+	else if (has_changed(s, "routes") || has_changed(s, "neighbors") || has_changed(s, "interface.plain"))
 		keep_first(link_canary_remove(s->pod, link->ifindex, &err), &err, first);
 	was_down = canary == CANARY_MISSING ||
 		   (canary == CANARY_UNKNOWN && config_has_routing(s->config) && link_has_lost_its_table(s->pod, link->ifindex));

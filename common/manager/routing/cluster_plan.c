@@ -95,7 +95,8 @@ static bool may_be_near(const struct link_cluster *c, const struct device_config
 
 bool link_cluster_is_touched(const struct link_cluster *c, const struct device_config *config)
 {
-	if (!c->node || !config || config_interface(config)->vrf)
+	if (!c->node || !config || config_interface(config)->vrf ||
+		config_interface(config)->plain.v)
 		return false;
 	return config->routes.n > 0 || config_router(config, false) ||
 	       config_router(config, true) || config_interface(config)->source_routing_only.v ||

@@ -9,6 +9,8 @@ bool link_needs_canary(const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
 
+	if (options->plain.v)
+		return false;
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
 		if (rec_ip_is_v6(option->address))
 			return true;

@@ -16,7 +16,7 @@ enum canary {
 	CANARY_MISSING,
 };
 
-/* Whether the link has settings that the kernel deletes when it goes down. config may be NULL. */
+/* Whether the link has settings that the kernel deletes when it goes down, and is not plain. config may be NULL. */
 bool link_needs_canary(const struct device_config *config);
 enum canary link_canary_read(struct nl *pod, int ifindex);
 /* The link must be up. It is no error if the canary is already there, or already gone. */

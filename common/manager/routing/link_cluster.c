@@ -283,6 +283,8 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 	LIST_FOR_EACH (struct claimed_link, link, links) {
 		if (pod_routes_add_link(pod, link, err) < 0)
 			return -1;
+		if (config_interface(link->config)->plain.v)
+			continue; /* without a router, it gets nothing from either plan */
 		link->router = link_router_route(c, pod, link);
 		needs_own_routes |= cluster_plan_may_add(c, link);
 	}
