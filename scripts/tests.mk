@@ -84,9 +84,10 @@ $(O)/tests/fuzz/fuzz_%: $(O)/obj/tests/fuzz/fuzz_%.o $(O)/obj/tests/fuzz/fuzz.o 
 fuzzers: $(FUZZERS)
 
 # peers for the benchmarks, and a dmgr-dummy that uses a kind of link which more kernels support
-BENCH := $(addprefix $(O)/tests/bench/,api bare division dmgr-standin kubelet plan runtime)
+BENCH := $(addprefix $(O)/tests/bench/,api bare division dmgr-standin exchange kubelet plan runtime)
 
 $(O)/tests/bench/dmgr-standin: $(O)/obj/tests/bench/standin.o $(O)/dmgr-dummy.a
+$(O)/tests/bench/exchange: $(O)/obj/tests/bench/exchange.o
 $(addprefix $(O)/tests/bench/,api bare kubelet runtime): $(O)/tests/bench/%: \
 	$(O)/obj/tests/bench/%.o $(O)/obj/tests/bench/lines.o $(O)/obj/tests/bench/wire.o
 $(addprefix $(O)/tests/bench/,division plan): $(O)/tests/bench/%: $(O)/obj/tests/bench/%.o $(O)/operatord.a $(call parts,operatord) $(call shared,operatord)

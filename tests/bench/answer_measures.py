@@ -6,7 +6,6 @@ This build takes turns with the last release that has no such rules.
 
 import contextlib
 import re
-import time
 import types
 from collections import defaultdict
 from pathlib import Path
@@ -24,7 +23,7 @@ from world import add_pod_network
 
 LAN, APART = "the node's LAN with its router", "no router, no overlap"
 ADDRESSES = {LAN: OWN, APART: "172.21.0.2"}
-EXCHANGES, PEERS = 5000, 100_000
+PEERS = 100_000
 WITHOUT_RULES = "0.4.0"
 
 
@@ -45,17 +44,6 @@ def pod_at(node, address):
     claim.unprepare()
     node.wait_status_written()
     node.end_netns(path)
-
-
-def exchange_microseconds(pod, peer):
-    with udp_socket(peer) as caller, udp_socket(pod) as server:
-        caller.connect((OWN, server.getsockname()[1]))
-        began = time.monotonic()
-        for _ in range(EXCHANGES):
-            caller.send(b"?")
-            server.sendto(*server.recvfrom(1))
-            caller.recv(1)
-        return (time.monotonic() - began) / EXCHANGES * 1e6
 
 
 def kernel_kib():
@@ -91,9 +79,6 @@ def answers(report, chosen):
                         figures[f"RunPodSandbox, {network}, ms"][name].append(took / 1e6)
                         if network == LAN:
                             figures["TCP, Gbit/s"][name].append(gigabits(pod.path, peer))
-                            figures["UDP exchange, µs"][name].append(
-                                exchange_microseconds(pod, peer)
-                            )
         with pod_at(nodes["now"], OWN) as (pod, _):
             memory = memory_of_peers(pod, peer)
     medians = {what: [median(of[name]) for name in builds] for what, of in figures.items()}

@@ -26,10 +26,12 @@ import creation_measures  # noqa: E402
 import filter_measures  # noqa: E402
 import command_measures  # noqa: E402
 import follow_measures  # noqa: E402
+import lan_measures  # noqa: E402
 import measures  # noqa: E402
 import names_measures  # noqa: E402
 import network_status_measures  # noqa: E402
 import node as node_module  # noqa: E402
+import packet_measures  # noqa: E402
 import pod_measures  # noqa: E402
 import reboot_measures  # noqa: E402
 import release_measures  # noqa: E402
@@ -53,6 +55,8 @@ ALL = {
     "examples": command_measures.examples,
     "filters": filter_measures.filters,
     "answers": answer_measures.answers,
+    "plugins": lan_measures.plugins,
+    "packets": packet_measures.packets,
     "names": names_measures.names,
     "network-status": network_status_measures.network_status,
     "admission": admission_measures.admission,

@@ -79,21 +79,23 @@ def prepare_behind(node, pool):
     return took
 
 
-def start_with_sandbox(node):
-    """Nanoseconds of the two calls for the README's network, with a pause between them."""
+def life_with_sandbox(node):
+    """Nanoseconds of the calls for the README's network. Those of the end have no pauses."""
     claim = node.claim("lan-0")
     pause()
-    took = claim.prepare()
+    took = {"prepare": claim.prepare()}
     time.sleep(SANDBOX_SECONDS)
-    took += claim.run(node.pod)
-    claim.stop(node.pod)
-    claim.unprepare()
+    took["RunPodSandbox"] = claim.run(node.pod)
+    time.sleep(SANDBOX_SECONDS)
+    for name, event in ("StopPodSandbox", "stop"), ("RemovePodSandbox", "remove"):
+        took[name] = node.tell(event, claim.pod_uid, claim.sandbox, node.pod)
+    took["unprepare"] = claim.unprepare()
     node.wait_status_written()
     return took
 
 
-def add_by_plugins(node):
-    """Nanoseconds of the ADD of Debian's macvlan with host-local, in the same pod."""
+def life_by_plugins(node):
+    """Nanoseconds of ADD and DEL of Debian's macvlan with host-local, in the same pod."""
     ipam = {"type": "host-local", "dataDir": str(node.directory / "cni"), "ranges": [[LAN]]}
     network = {"cniVersion": "1.0.0", "name": "lan", "master": PARENT, "ipam": ipam}
     variables = {"CONTAINERID": "bench", "NETNS": str(node.pod), "IFNAME": "net1", "PATH": PLUGINS}
@@ -108,40 +110,54 @@ def add_by_plugins(node):
 
     pause()
     time.sleep(SANDBOX_SECONDS)
-    took = call("ADD")
-    call("DEL")
-    return took
+    took = {"ADD": call("ADD")}
+    time.sleep(SANDBOX_SECONDS)
+    return took | {"DEL": call("DEL")}
 
 
-def beside_plugins(report, chosen):
+def plugins(report, chosen):
     network = {"name": "lan", "parent": PARENT, "subnet": LAN["subnet"], "range": "192.0.2.200-239"}
-    with Node(directory=chosen.dir, build=procs.BUILD) as node:
+    with parent_on_lan(), Node(directory=chosen.dir, build=procs.BUILD) as node:
+        ip(f"route add default via 192.0.2.1 dev {PARENT}")
         node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
         node.daemon_names = daemons_with("dmgr-macvlan")
         node.start()
         node.pod = node.netns("pod")
         add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
-        times = [
-            (add_by_plugins(node), start_with_sandbox(node)) for _ in range(min(chosen.reps, 100))
+        lives = [
+            life_by_plugins(node) | life_with_sandbox(node) for _ in range(min(chosen.reps, 100))
         ]
-    of_plugins, own = zip(*times, strict=True)
-    name = "ADD of macvlan and host-local"
-    rows = [(name, of_plugins, None), ("prepare and RunPodSandbox, 100 ms apart", own, name)]
-    report.latencies("lan_plugins", "The README's network; the ratio should be at most 0.7", rows)
+
+    def rows_of(command, together, *calls):
+        base = f"{command} of macvlan and host-local"
+        return [
+            (base, [life[command] for life in lives], None),
+            (together, [sum(life[call] for call in calls) for life in lives], base),
+            *((f"  {call}", [life[call] for life in lives], base) for call in calls),
+        ]
+
+    rows = rows_of("ADD", "prepare and RunPodSandbox, 100 ms apart", "prepare", "RunPodSandbox")
+    report.latencies("lan_plugins", "The README's network; the ratio should be at most 0.5", rows)
+    calls = "StopPodSandbox", "RemovePodSandbox", "unprepare"
+    report.latencies("lan_end", "The pod's end", rows_of("DEL", "without a pause", *calls))
+
+
+@contextlib.contextmanager
+def parent_on_lan():
+    ip(f"link add {PARENT} up type veth peer name wire")
+    try:
+        ip("link set wire up")
+        ip(f"address add 192.0.2.10/24 dev {PARENT}")
+        yield
+    finally:
+        ip(f"link delete {PARENT}")
 
 
 def lan(report, chosen):
     version = releases.LAST
     old_build = releases.released(version).build
     times = defaultdict(list)
-    ip(f"link add {PARENT} up type veth peer name wire")
-    ip("link set wire up")
-    ip(f"address add 192.0.2.10/24 dev {PARENT}")
-    with contextlib.ExitStack() as stack:
-        stack.callback(ip, f"link delete {PARENT}")
-        ip(f"route add default via 192.0.2.1 dev {PARENT}")
-        beside_plugins(report, chosen)
-        ip("route delete default")
+    with parent_on_lan(), contextlib.ExitStack() as stack:
         old = stack.enter_context(node_on_lan(chosen.dir, old_build, [OUTSIDE]))
         new = stack.enter_context(node_on_lan(chosen.dir, procs.BUILD, POOLS))
         for _ in range(min(chosen.reps, 100)):
