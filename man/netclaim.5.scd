@@ -1607,7 +1607,7 @@ interface is up and has its addresses, as *ip-route*(8), *ip-rule*(8) and *ip-ne
 An interface gets one list of routes: the list of its claim, or else of its network or address pool, or else of the
 DHCP server or plugin.
 
-netclaim never changes or deletes a route that the pod already has. A route from an address pool, a plugin, a DHCP
+Except for _defaultRoute: Preferred_, netclaim never changes or deletes a route that the pod already has. A route from an address pool, a plugin, a DHCP
 server or the host gets a higher metric than the pod's other routes to the same destination. If a route of the claim
 has the destination and metric of an existing route, it also gets a higher metric in two cases: it is a default route, or
 the existing route belongs to another claimed device. In any other such conflict the pod is refused.
@@ -1616,11 +1616,20 @@ An interface with routes, neighbors or IPv6 addresses also gets a route to _0.0.
 packet uses. The kernel deletes it with the others when the interface goes down. If that route is missing, netclaim restores
 them all, unless the pod has removed an IPv4 address of the interface or has put the interface into a bridge.
 
-With _defaultRoute: Preferred_, the interface's default route is the first one of the main table. The default route of
-eth0 stays behind it. In IPv4 the two routes usually both have the metric 0. The preferred route then has _scope site_,
-which keeps the kernel from alternating between them. In IPv6 it has the metric 2. Only if the pod's own IPv6 default
-route has the metric 1 or 2, the preferred route is added as the two halves _::/1_ and _8000::/1_ instead. Of several
-preferred interfaces, the pod uses the one that got its route first.
+With _defaultRoute: Preferred_, the interface's default route takes the place of eth0's. It has the ordinary metric, 0 or in
+IPv6 1024, so the pod can replace it, or delete it and add its own. netclaim marks it with _scope site_, or in IPv6 with
+_pref high_. Of several preferred interfaces, the pod uses the one that got its route first, and then the next one.
+
+The default route of eth0 stays as the last resort: the pod uses it if it deletes the preferred route, or sets the interface
+down. netclaim adds 61000 to its metric, and to those of other claimed interfaces' default routes. They get their metrics
+back when no interface is preferred any more, unless the pod uses a default route of its own. Do not give a default route
+a metric from 61000 to 64999.
+
+- If the pod uses a default route that it has set itself, a change of the network adds the preferred route behind it.
+- A default route of eth0 keeps its metric if that is 4000 or more, if a router has advertised it, or if it has several
+  next hops or a nexthop object. In IPv6 the preferred route may then need the metric 2.
+- If the interface gets its IPv6 default route only from router advertisements, that route has the metric 1. The pod must
+  then set _accept\_ra\_defrtr_ to 0 and delete the route, before one of its own takes effect.
 
 To answer clients in other subnets, an interface needs a _router_. netclaim uses the first of these:
 

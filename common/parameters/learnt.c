@@ -100,6 +100,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, has_vlan_of_network, "vlanOfNetwork", REC_OPTIONAL,
 			"for a VF: neither its class nor its claim sets the VLAN")),
+	PARAMETER_PART(NULL,
+		REC_BOOL(struct learnt, has_router_metric, "routerMetric", REC_OPTIONAL,
+			"ra_defrtr_metric is behind a preferred route with the ordinary metric")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

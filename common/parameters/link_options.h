@@ -223,6 +223,7 @@ struct learnt {
 	struct rec_bool vfio_cdev, no_iommu;
 	struct rec_bool pool_filters; /* it has ingress, egress or antiSpoofing */
 	struct rec_bool guards_only_mac; /* it has macSpoofCheck, and no antiSpoofing */
+	struct rec_bool has_router_metric; /* of link_has_routers_second(); releases up to 0.6.0 have set a lower one */
 	struct rec_bool no_autoconf;  /* its limits let the link take no address from a router */
 	struct strlist of_pool; /* paths of the parameters that are the pool's, and change with it */
 	struct strlist pinned;  /* paths for which the claim or its class overrides the pool */

@@ -11,8 +11,8 @@
 /* The kernel gives an advertised default route the metric that the pod's own usually has, 1024. */
 #define ADVERTISED_FALLBACK  "65536"
 #define ADVERTISED_PREFERRED "1"
-#define ADVERTISED_SECOND                                                                      \
-	"512" /* behind the link's configured default route, and before that of eth0 */
+/* Behind the link's configured default route, and before the demoted one of eth0. */
+#define ADVERTISED_SECOND    "2048"
 
 bool link_needs_ipv6(const struct device_config *c)
 {
@@ -52,14 +52,19 @@ static void add_default(struct netns_sysctl *to, const struct device_config *c,
 		add(to, family, leaf, value, true);
 }
 
+bool link_has_routers_second(const struct device_config *c)
+{
+	LIST_FOR_EACH (const struct route_option, route, &c->routes)
+		if (route_is_ipv6(route) && route_is_default(route) && !route->table.v)
+			return config_interface(c)->default_route.v == DEFAULT_ROUTE_PREFERRED;
+	return false;
+}
+
 static const char *advertised_metric(const struct device_config *c)
 {
 	if (config_interface(c)->default_route.v != DEFAULT_ROUTE_PREFERRED)
 		return ADVERTISED_FALLBACK;
-	LIST_FOR_EACH (const struct route_option, route, &c->routes)
-		if (route_is_ipv6(route) && route_is_default(route) && !route->table.v)
-			return ADVERTISED_SECOND;
-	return ADVERTISED_PREFERRED;
+	return link_has_routers_second(c) ? ADVERTISED_SECOND : ADVERTISED_PREFERRED;
 }
 
 static void add_router_defaults(struct netns_sysctl *to, const struct device_config *c)
@@ -69,7 +74,7 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 	if (i->default_route.v == DEFAULT_ROUTE_NONE || config_refuses_routes(c))
 		add_default(to, c, SYSCTL_IPV6, "accept_ra_defrtr", "0");
 	else
-		add_default(to, c, SYSCTL_IPV6, "ra_defrtr_metric", advertised_metric(c));
+		add_default(to, c, SYSCTL_IPV6, SYSCTL_ROUTER_METRIC, advertised_metric(c));
 	if (i->addressing.v != ADDRESSING_SLAAC)
 		return;
 	add_default(to, c, SYSCTL_IPV6, "accept_ra", "2"); /* also if the pod forwards */

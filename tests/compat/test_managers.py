@@ -30,7 +30,7 @@ from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 from releases import since
-from world import LAN_SUBNETS, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
+from world import HOST, LAN_SUBNETS, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -212,10 +212,11 @@ def test_renamed_link_keeps_its_rules_against_spoofing(procs, rundir, world, old
 def no_packet_is_lost(client, server, address):
     """Sends one datagram after the other meanwhile. Each must arrive from the same source."""
     sources, ended = [], threading.Event()
+    family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with server.entered():
-        receiver = socket.socket(type=socket.SOCK_DGRAM)
+        receiver = socket.socket(family, socket.SOCK_DGRAM)
     with client.entered():
-        sender = socket.socket(type=socket.SOCK_DGRAM)
+        sender = socket.socket(family, socket.SOCK_DGRAM)
 
     def exchange():
         try:
@@ -384,3 +385,41 @@ def test_preferred_halves_become_a_default_route(procs, rundir, world, old, new,
         update(node, old)  # after a downgrade the pod keeps its way
         use.attach()
         assert way(use.pod, OUTSIDE[0]) == "net1" and way(use.pod, NODE[0]) == "eth0"
+
+
+@pytest.mark.parametrize("old", ["0.5.0", "0.6.0"], indirect=True)
+def test_preferred_route_takes_the_place_of_eth0s(procs, rundir, world, old, new):
+    node = LanNode(procs, rundir, world)
+    network = NETWORK | {
+        "gateway": ROUTER[0],
+        "ranges": [
+            {"subnet": LAN_SUBNETS[1], "rangeStart": "2001:db8:1::200", "gateway": ROUTER[1]}
+        ],
+        "parameters": {"interface": {"defaultRoute": "Preferred"}},
+    }
+    procs.build = old.build
+    node.start_networks(network)
+    with pod_named(node, "web") as use:
+        pod = use.pod
+
+        def is_converted():
+            routes = pod.ip("-6 route show default")
+            has_sysctl = pod.sysctl("ipv6/conf/net1/ra_defrtr_metric") == "2048"
+            return has_sysctl and "net1 proto 110 metric 1024" in routes.splitlines()[0]
+
+        with contextlib.ExitStack() as senders:
+            for family in 0, 1:
+                senders.enter_context(no_packet_is_lost(pod, world.peer, OUTSIDE[family]))
+                senders.enter_context(no_packet_is_lost(pod, world.node, NODE[family]))
+            update(node, new)
+            use.attach()
+            wait_for(is_converted, what=lambda: pod.ip("-6 route"))
+        assert "No fault was found" in node.statctl("diagnose", "default/web")
+        for release in old, new:
+            update(node, release)
+            use.attach()
+            assert [next_hop(pod, to) for to in OUTSIDE] == [("net1", by) for by in ROUTER]
+        for version, outside, gateway in zip((4, 6), OUTSIDE, HOST, strict=True):
+            pod.ip(f"-{version} route del default")
+            pod.ip(f"-{version} route add default via {gateway}")
+            assert next_hop(pod, outside) == ("net1", gateway)

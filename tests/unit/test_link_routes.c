@@ -57,6 +57,7 @@ static struct link_route parse_route(const char *text)
 		.table = (uint32_t)strtoul(word_after(&w, "table", "254"), NULL, 10),
 		.scope = strlist_has(&w, "site") ? RT_SCOPE_SITE : RT_SCOPE_UNIVERSE,
 		.pref = strlist_has(&w, "high") ? ICMPV6_ROUTER_PREF_HIGH : 0,
+		.is_partial = strlist_has(&w, "partial"),
 		.proto = LINK_PROTO,
 		.type = RTN_UNICAST};
 
@@ -101,6 +102,7 @@ static void assert_routes(const char *name, const struct route_list *routes, con
 /* --- the kernel --------------------------------------------------------------------------- */
 
 static struct route_list kernel;
+static int changes_left = INT32_MAX; /* until the process is killed */
 
 static void kernel_init(const char *text)
 {
@@ -135,6 +137,8 @@ int __wrap_nl_link_get_by_index(
 {
 	*ret = (struct link_info){0};
 	(void)snprintf(ret->name, sizeof(ret->name), "%s", link_names[ifindex]);
+	if (ifindex != ETH0)
+		(void)snprintf(ret->alias, sizeof(ret->alias), "netclaim:uid:%s", ret->name);
 	return 0;
 }
 
@@ -152,10 +156,12 @@ int __wrap_nl_route_find(struct nl *nl UNUSED, const struct route_filter *f,
 }
 
 int __wrap_nl_route_prepend(
-	struct nl *nl UNUSED, const struct link_route *route, struct err *err UNUSED)
+	struct nl *nl UNUSED, const struct link_route *route, struct err *err)
 {
 	size_t at = kernel.n;
 
+	if (changes_left-- <= 0)
+		return err_set(err, ERR_UNAVAILABLE, "killed");
 	LIST_ADD(&kernel, *route);
 	for (; at > 0 && comes_first(route, &kernel.v[at - 1]); at--)
 		kernel.v[at] = kernel.v[at - 1];
@@ -171,11 +177,12 @@ int __wrap_nl_route_add(struct nl *nl, const struct link_route *route, struct er
 	return __wrap_nl_route_prepend(nl, route, err);
 }
 
-int __wrap_nl_route_del(
-	struct nl *nl UNUSED, const struct link_route *route, struct err *err UNUSED)
+int __wrap_nl_route_del(struct nl *nl UNUSED, const struct link_route *route, struct err *err)
 {
 	size_t n = 0;
 
+	if (changes_left-- <= 0)
+		return err_set(err, ERR_UNAVAILABLE, "killed");
 	LIST_FOR_EACH (const struct link_route, other, &kernel)
 		if (!has_same_key(other, route) || other->ifindex != route->ifindex)
 			kernel.v[n++] = *other;
@@ -282,99 +289,183 @@ END_TEST
 
 #define OF_ETH0        "0.0.0.0/0 eth0 via 10.244.1.1 boot"
 #define OF_ETH0_6      "::/0 eth0 via fe80::e boot metric "
+#define DEMOTED        OF_ETH0 " metric 61000"
+#define DEMOTED6       OF_ETH0_6 "62024"
+#define PREFERRED      DEFAULT_ROUTE " site"
 #define DEFAULT_ROUTE6 "::/0 net1 via fd00::1"
+#define PREFERRED6     DEFAULT_ROUTE6 " metric 1024 high"
 #define HALVES(link)   "; 0.0.0.0/1 " link "; 128.0.0.0/1 " link
 #define OLD_FORM       OF_ETH0 "; " DEFAULT_ROUTE " metric 1" HALVES("net1 via 10.0.0.1 metric 1")
 #define OF_NET2_6      "::/0 net2 via fd07::1 metric "
-#define OF_NET2        "0.0.0.0/0 net2 via 10.7.0.1 site"
+#define OF_NET2        "0.0.0.0/0 net2 via 10.7.0.1"
+#define OF_POD         "0.0.0.0/0 net1 via 10.0.0.9 boot"
+#define OF_POD_6       "::/0 net1 via fd00::9 boot metric "
+#define COPY           " table 2110000000"
+#define COPY_OF_ETH0   "; 0.0.0.0/0 eth0 via 10.244.1.1 112 metric 1000000" COPY
 
-/* A case without a route calls preferred_route_convert(). */
-static const struct {
-	const char *name, *before, *route, *after;
+enum action { ADD, CONVERT, RESTORE };
+
+static const struct preference_case {
+	const char *name, *before, *route, *after, *outranked, *dropped;
+	enum action action;
 } preferences[] = {
-	{"in front of eth0", OF_ETH0, DEFAULT_ROUTE, DEFAULT_ROUTE " site; " OF_ETH0},
-	{"without eth0", "", DEFAULT_ROUTE, DEFAULT_ROUTE " site"},
-	{"a metric that is low enough", OF_ETH0 " metric 100", DEFAULT_ROUTE " metric 50",
-		DEFAULT_ROUTE " metric 50 site; " OF_ETH0 " metric 100"},
-	{"a metric that is too high", OF_ETH0 " metric 100", DEFAULT_ROUTE " metric 200",
-		DEFAULT_ROUTE " site; " OF_ETH0 " metric 100"},
-	{"IPv6", OF_ETH0_6 "1024", DEFAULT_ROUTE6,
-		DEFAULT_ROUTE6 " metric 2 high; " OF_ETH0_6 "1024"},
-	{"IPv6 with just enough room", OF_ETH0_6 "3", DEFAULT_ROUTE6,
-		DEFAULT_ROUTE6 " metric 2 high; " OF_ETH0_6 "3"},
-	{"IPv6 without room", OF_ETH0_6 "2", DEFAULT_ROUTE6,
-		OF_ETH0_6
-		"2; " DEFAULT_ROUTE6
-		" metric 3; ::/1 net1 via fd00::1 metric 3; 8000::/1 net1 via fd00::1 metric 3"},
-	{"the earlier link wins", OF_NET2 "; " OF_ETH0, DEFAULT_ROUTE,
-		OF_NET2 "; " OF_ETH0 "; " DEFAULT_ROUTE " metric 1"},
-	{"the later link precedes eth0 if there is room", OF_NET2 "; " OF_ETH0 " metric 100",
+	{.name = "in place of eth0", OF_ETH0, DEFAULT_ROUTE, PREFERRED "; " DEMOTED},
+	{.name = "without eth0", "", DEFAULT_ROUTE, PREFERRED},
+	{.name = "a metric that is low enough",
+		OF_ETH0 " metric 100",
+		DEFAULT_ROUTE " metric 50",
+		DEFAULT_ROUTE " metric 50 site; " OF_ETH0 " metric 61100"},
+	{.name = "a metric that is too high",
+		OF_ETH0 " metric 100",
+		DEFAULT_ROUTE " metric 200",
+		PREFERRED "; " OF_ETH0 " metric 61100"},
+	{.name = "IPv6", OF_ETH0_6 "1024", DEFAULT_ROUTE6, PREFERRED6 "; " DEMOTED6},
+	{.name = "IPv6 without room in front",
+		OF_ETH0_6 "2",
+		DEFAULT_ROUTE6,
+		PREFERRED6 "; " OF_ETH0_6 "61002"},
+	{.name = "eth0 has several next hops",
+		OF_ETH0 " partial",
 		DEFAULT_ROUTE,
-		OF_NET2 "; " DEFAULT_ROUTE " metric 1 site; " OF_ETH0 " metric 100"},
-	{"the halves of a VPN stay", OF_ETH0 HALVES("net2 boot"), DEFAULT_ROUTE,
-		DEFAULT_ROUTE " site; " OF_ETH0 HALVES("net2 boot")},
-	{"the halves of netclaim 0.5 go", OLD_FORM, NULL, DEFAULT_ROUTE " site; " OF_ETH0},
-	{"a route without halves is not converted", OF_ETH0 "; " DEFAULT_ROUTE " metric 1",
-		NULL, OF_ETH0 "; " DEFAULT_ROUTE " metric 1"},
+		PREFERRED "; " OF_ETH0},
+	{.name = "eth0 has an advertised route",
+		"::/0 eth0 via fe80::e ra metric 1024",
+		DEFAULT_ROUTE6,
+		DEFAULT_ROUTE6 " metric 2 high; ::/0 eth0 via fe80::e ra metric 1024"},
+	{.name = "a fallback stays behind eth0",
+		OF_ETH0 "; " OF_NET2 " metric 1",
+		DEFAULT_ROUTE,
+		PREFERRED "; " DEMOTED "; " OF_NET2 " metric 61001"},
+	{.name = "the earlier link wins",
+		OF_NET2 " site; " DEMOTED,
+		DEFAULT_ROUTE,
+		OF_NET2 " site; " DEFAULT_ROUTE " metric 1 site; " DEMOTED},
+	{.name = "a link that returns gets its place",
+		OF_NET2_6 "1025 high; " DEMOTED6,
+		DEFAULT_ROUTE6,
+		PREFERRED6 "; " OF_NET2_6 "1025 high; " DEMOTED6},
+	{.name = "an outranked link yields",
+		OF_NET2 " site; " DEMOTED,
+		DEFAULT_ROUTE,
+		PREFERRED "; " OF_NET2 " metric 1 site; " DEMOTED,
+		"net2"},
+	{.name = "only that link yields",
+		OF_NET2 " site; " DEMOTED,
+		DEFAULT_ROUTE,
+		OF_NET2 " site; " DEFAULT_ROUTE " metric 1 site; " DEMOTED,
+		"net3"},
+	{.name = "an outranked link yields in IPv6",
+		OF_NET2_6 "1024 high; " DEMOTED6,
+		DEFAULT_ROUTE6,
+		PREFERRED6 "; " OF_NET2_6 "1025 high; " DEMOTED6,
+		"net2"},
+	{.name = "the halves of a VPN stay",
+		OF_ETH0 HALVES("net2 boot"),
+		DEFAULT_ROUTE,
+		PREFERRED "; " DEMOTED HALVES("net2 boot")},
+	{.name = "the pod's route stays in use",
+		OF_POD "; " DEMOTED,
+		DEFAULT_ROUTE,
+		OF_POD "; " DEFAULT_ROUTE " metric 1 site; " DEMOTED},
+	{.name = "the pod has another gateway on eth0",
+		"0.0.0.0/0 eth0 via 10.244.1.9 boot" COPY_OF_ETH0,
+		DEFAULT_ROUTE,
+		"0.0.0.0/0 eth0 via 10.244.1.9 boot; " DEFAULT_ROUTE
+		" metric 1 site" COPY_OF_ETH0},
+	{.name = "the pod has the gateway of eth0",
+		OF_ETH0 "; " DEMOTED COPY_OF_ETH0,
+		DEFAULT_ROUTE,
+		OF_ETH0 "; " DEFAULT_ROUTE " metric 1 site; " DEMOTED COPY_OF_ETH0},
+	{.name = "the pod's spare route stays behind",
+		OF_POD " metric 9; " DEMOTED,
+		DEFAULT_ROUTE,
+		PREFERRED "; " OF_POD " metric 9; " DEMOTED,
+		.dropped = "0.0.0.0/0 net1 via 10.0.0.2"},
+	{.name = "the halves of netclaim 0.5",
+		OLD_FORM,
+		DEFAULT_ROUTE,
+		PREFERRED "; " DEMOTED,
+		.action = CONVERT},
+	{.name = "netclaim 0.6",
+		PREFERRED "; " OF_ETH0 COPY_OF_ETH0,
+		DEFAULT_ROUTE,
+		PREFERRED "; " DEMOTED COPY_OF_ETH0,
+		.action = CONVERT},
+	{.name = "netclaim 0.6 in IPv6",
+		DEFAULT_ROUTE6 " metric 2 high; " OF_NET2_6
+			       "3 high; ::/0 net1 via fe80::1 ra metric 512; " OF_ETH0_6 "1024",
+		DEFAULT_ROUTE6,
+		PREFERRED6 "; " OF_NET2_6 "1025 high; " DEMOTED6,
+		.action = CONVERT},
+	{.name = "a conversion does not put the pod's route to use",
+		DEFAULT_ROUTE6 " metric 2 high; " OF_POD_6 "1024",
+		DEFAULT_ROUTE6,
+		DEFAULT_ROUTE6 " metric 2 high; " OF_POD_6 "1024",
+		.action = CONVERT},
+	{.name = "no preferred route to convert",
+		OF_ETH0 "; " DEFAULT_ROUTE " metric 1",
+		DEFAULT_ROUTE,
+		OF_ETH0 "; " DEFAULT_ROUTE " metric 1",
+		.action = CONVERT},
+	{.name = "the metrics return",
+		DEMOTED "; " OF_NET2 " metric 61001",
+		DEFAULT_ROUTE,
+		OF_ETH0 "; " OF_NET2 " metric 1",
+		.action = RESTORE},
+	{.name = "another link is still preferred",
+		OF_NET2 " metric 1 site; " DEMOTED,
+		DEFAULT_ROUTE,
+		OF_NET2 " metric 1 site; " DEMOTED,
+		.action = RESTORE},
+	{.name = "eth0 stays behind the pod's route",
+		OF_POD " metric 9; " DEMOTED,
+		DEFAULT_ROUTE,
+		OF_POD " metric 9; " DEMOTED,
+		.action = RESTORE},
 };
+
+static int act(const struct preference_case *c)
+{
+	cleanup_strlist struct strlist outranked = split(c->outranked, " ");
+	struct link_route route = parse_route(c->route), dropped = parse_route(c->dropped);
+	const int family = ip_prefix_family(&route.destination);
+	struct err err;
+
+	if (c->action == RESTORE)
+		return preferred_route_restore(NULL, family, &err);
+	if (c->action == ADD)
+		return preferred_route_add(
+			NULL, &route, &outranked, &(struct route_list){&dropped, 1}, &err);
+	if (preferred_route_join_halves(NULL, NET1, family, &err) < 0)
+		return -1;
+	return preferred_route_convert(NULL, family, &err);
+}
 
 START_TEST(preference)
 {
-	struct link_route route = {0};
-	struct err err;
+	const struct preference_case *c = &preferences[_i];
 
-	kernel_init(preferences[_i].before);
-	if (preferences[_i].route)
-		route = parse_route(preferences[_i].route);
+	kernel_init(c->before);
 	for (int repetition = 0; repetition < 2; repetition++) {
-		ck_assert_int_eq(
-			route.ifindex
-				? preferred_route_add(NULL, &route, &(struct strlist){0}, &err)
-				: preferred_route_convert(NULL, NET1, AF_INET, &err),
-			0);
-		assert_routes(preferences[_i].name, &kernel, preferences[_i].after);
+		ck_assert_int_eq(act(c), 0);
+		assert_routes(c->name, &kernel, c->after);
 	}
 	route_list_fini(&kernel);
 }
 END_TEST
 
-static const struct {
-	const char *name, *before, *route, *after, *outranked;
-} rankings[] = {
-	{"an outranked link yields", OF_NET2 "; " OF_ETH0, DEFAULT_ROUTE,
-		DEFAULT_ROUTE " site; " OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 1",
-		"net2"},
-	{"only that link yields", OF_NET2 "; " OF_ETH0, DEFAULT_ROUTE,
-		OF_NET2 "; " OF_ETH0 "; " DEFAULT_ROUTE " metric 1", "net3"},
-	{"an outranked link stays in front of eth0 if there is room",
-		OF_NET2_6 "2 high; " OF_ETH0_6 "1024", DEFAULT_ROUTE6,
-		DEFAULT_ROUTE6 " metric 2 high; " OF_NET2_6 "3 high; " OF_ETH0_6 "1024",
-		"net2"},
-	{"the halves of an outranked link yield",
-		OF_ETH0_6
-		"2; " OF_NET2_6
-		"3; ::/1 net2 via fd07::1 metric 3; 8000::/1 net2 via fd07::1 metric 3",
-		DEFAULT_ROUTE6,
-		OF_ETH0_6
-		"2; " DEFAULT_ROUTE6 " metric 3; " OF_NET2_6
-		"4; ::/1 net1 via fd00::1 metric 3; 8000::/1 net1 via fd00::1 metric 3; ::/1 net2 via fd07::1 metric 4; 8000::/1 net2 via fd07::1 metric 4",
-		"net2"},
-	{"the fallback of an outranked link stays",
-		OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 7", DEFAULT_ROUTE,
-		DEFAULT_ROUTE " site; " OF_ETH0 "; 0.0.0.0/0 net2 via 10.7.0.1 metric 7",
-		"net2"},
-};
-
-START_TEST(ranking)
+/* A displaced link's route is lost by a kill, so the cases with outranked are left out. */
+START_TEST(preference_after_a_kill)
 {
-	cleanup_strlist struct strlist outranked = split(rankings[_i].outranked, " ");
-	const struct link_route route = parse_route(rankings[_i].route);
-	struct err err;
+	const struct preference_case *c = &preferences[_i];
 
-	kernel_init(rankings[_i].before);
-	for (int repetition = 0; repetition < 2; repetition++) {
-		ck_assert_int_eq(preferred_route_add(NULL, &route, &outranked, &err), 0);
-		assert_routes(rankings[_i].name, &kernel, rankings[_i].after);
+	for (int changes = 0, rc = -1; rc < 0 && !c->outranked; changes++) {
+		kernel_init(c->before);
+		changes_left = changes;
+		rc = act(c);
+		changes_left = INT32_MAX;
+		ck_assert_int_eq(act(c), 0);
+		assert_routes(c->name, &kernel, c->after);
 	}
 	route_list_fini(&kernel);
 }
@@ -385,7 +476,6 @@ END_TEST
 #define SUBNET     "10.0.0.0/24 net1 src 10.0.0.5 kernel"
 #define GATEWAY    "10.244.1.1/32 eth0 boot"
 #define ADVERTISED "fd00::/64 net1 kernel metric 256; ::/0 net1 via fe80::1 ra metric 1024"
-#define COPY       " table 2110000000"
 
 /* net1 has 10.0.0.5/24, or in IPv6 fd00::5/64. */
 static const struct input_case {
@@ -406,6 +496,7 @@ static const struct input_case {
 		"; 10.6.0.0/16 eth0 bird; 10.5.0.0/16 eth0 boot table 7" HALVES("eth0 boot"),
 		NULL,
 		SUBNET "; " OF_ETH0},
+	{.name = "a demoted route has its own metric", DEMOTED, NULL, SUBNET "; " OF_ETH0},
 	{.name = "no network without a default route", GATEWAY, NULL, SUBNET},
 	{.name = "eth0 is not needed", OF_ETH0, NULL, SUBNET, .needs_no_own = true},
 	{.name = "the copy stands for eth0",
@@ -495,7 +586,7 @@ int main(void)
 
 	tcase_add_loop_test(tc, description, 0, ARRAY_SIZE(descriptions));
 	tcase_add_loop_test(tc, preference, 0, ARRAY_SIZE(preferences));
-	tcase_add_loop_test(tc, ranking, 0, ARRAY_SIZE(rankings));
+	tcase_add_loop_test(tc, preference_after_a_kill, 0, ARRAY_SIZE(preferences));
 	tcase_add_loop_test(tc, input, 0, ARRAY_SIZE(inputs));
 	tcase_add_test(tc, planned_routes_are_known_by_table_or_metric);
 	suite_add_tcase(suite, tc);

@@ -20,6 +20,7 @@
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/pod_routes.h"
+#include "common/manager/routing/preferred_route.h"
 
 #define MAX_ROUNDS 3
 
@@ -260,15 +261,20 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 static int convert_links(const struct pod_routing *pod, const struct pod_links *links,
 	const struct route_list *present, struct err *err)
 {
+	const int family = pod->v6 ? AF_INET6 : AF_INET;
+	bool is_old = true, has_preferred = false;
+
 	LIST_FOR_EACH (const struct link_route, route, present)
-		if (route->metric >= OWN_TABLE_METRIC &&
-			ip_prefix_is_default(&route->destination))
-			return 0;
-	LIST_FOR_EACH (const struct claimed_link, link, links)
-		if (link_routes_convert(pod->nl, link->info->ifindex,
-			    pod->v6 ? AF_INET6 : AF_INET, link->config, err) < 0)
+		is_old &= route->metric < OWN_TABLE_METRIC ||
+			  !ip_prefix_is_default(&route->destination);
+	LIST_FOR_EACH (const struct claimed_link, link, links) {
+		if (is_old && link_routes_convert(pod->nl, link->info->ifindex, family,
+				      link->config, err) < 0)
 			return -1;
-	return 0;
+		has_preferred |= config_interface(link->config)->default_route.v ==
+				 DEFAULT_ROUTE_PREFERRED;
+	}
+	return has_preferred ? preferred_route_convert(pod->nl, family, err) : 0;
 }
 
 /* Fills pod->routes and *present, and finds the router of each link. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * No route of the pod is changed or deleted, so the pod is as it was when the link leaves.
+ * No route of the pod is deleted, and only preferred_route.h changes one, so the pod is as it was when the link leaves.
  *
  * A route yields to others to the same destination by a higher metric. It is then used for sockets
  * that are bound to the link, and when the others are gone. A route that was learnt always yields. One
@@ -147,7 +147,7 @@ static int add_route(const struct routing *r, const struct link_route *wanted, b
 	}
 	if (has_say && options->default_route.v == DEFAULT_ROUTE_PREFERRED)
 		return preferred_route_add(
-			r->pod, &route, &learnt_of(r->config)->outranked, err);
+			r->pod, &route, &learnt_of(r->config)->outranked, r->dropped, err);
 	return has_say || is_learnt ? add_yielding(r, &route, err)
 				    : add_as_asked(r, &route, err);
 }
@@ -431,14 +431,21 @@ static int remove_source_rules(struct nl *pod, int family, uint32_t table, struc
 	return 0;
 }
 
-int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err)
+static int remove_unused_rules(struct nl *pod, struct err *err)
 {
-	if (!config_routes_by_source(config))
-		return 0;
 	if (remove_source_rules(pod, AF_INET, 0, err) < 0 ||
 		remove_source_rules(pod, AF_INET6, 0, err) < 0)
 		return err_wrap(err, "interface.sourceRouting");
 	return 0;
+}
+
+int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err)
+{
+	if (config_interface(config)->default_route.v == DEFAULT_ROUTE_PREFERRED &&
+		(preferred_route_restore(pod, AF_INET, err) < 0 ||
+			preferred_route_restore(pod, AF_INET6, err) < 0))
+		return -1;
+	return config_routes_by_source(config) ? remove_unused_rules(pod, err) : 0;
 }
 
 struct dropping {
@@ -474,6 +481,18 @@ static bool is_dropped(const void *dropping, const struct link_route *route)
 	return false;
 }
 
+/* Whether the change may leave the link without the preferred route that it had in this family. */
+static bool may_end_preference(
+	const struct device_config *config, const struct link_change *change, bool v6)
+{
+	if (config_interface(config)->default_route.v != DEFAULT_ROUTE_PREFERRED)
+		return strlist_has(&change->paths, "interface.defaultRoute");
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route_is_default(route) && route_is_ipv6(route) == v6 && !route->table.v)
+			return false;
+	return true;
+}
+
 int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *config,
 	const struct link_change *change, struct route_list *dropped, struct err *err)
 {
@@ -490,9 +509,14 @@ int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *co
 		(remove_source_rules(pod, AF_INET, table, err) < 0 ||
 			remove_source_rules(pod, AF_INET6, table, err) < 0))
 		return err_wrap(err, "interface.sourceRouting");
-	if (nl_route_find(pod, &filter, dropped, err) < 0)
+	if (nl_route_find(pod, &filter, dropped, err) < 0 ||
+		delete_dropped(&dropping.routing, err) < 0)
 		return -1;
-	return delete_dropped(&dropping.routing, err);
+	for (int v6 = 0; v6 <= 1; v6++)
+		if (may_end_preference(config, change, v6) &&
+			preferred_route_restore(pod, v6 ? AF_INET6 : AF_INET, err) < 0)
+			return -1;
+	return 0;
 }
 
 /* --- all tables --------------------------------------------------------------------------- */
@@ -506,7 +530,7 @@ int link_routes_add_own_table(struct nl *pod, int ifindex, const struct device_c
 	if (!config_routes_by_source(config))
 		return 0;
 	/* a link that was lost has left the rules of a table with another number */
-	if (link_routes_clean(pod, config, err) < 0)
+	if (remove_unused_rules(pod, err) < 0)
 		return -1;
 	if (nl_address_list_all(pod, ifindex, &addresses, err) < 0 ||
 		fill_own_table(r, &addresses, err) < 0)
@@ -568,5 +592,5 @@ int link_routes_convert(struct nl *pod, int ifindex, int family,
 	}
 	if (config_interface(config)->default_route.v != DEFAULT_ROUTE_PREFERRED)
 		return 0;
-	return preferred_route_convert(pod, ifindex, family, err);
+	return preferred_route_join_halves(pod, ifindex, family, err);
 }

@@ -37,5 +37,5 @@ int link_routes_drop(struct nl *pod, int ifindex, const struct device_config *co
 /* Fails with EINVAL if the gateway is a broadcast address of the link. The kernel checks that only in the main table. */
 int route_check_gateway(struct nl *pod, const struct link_route *route, struct err *err);
 
-/* Removes the rules of interface.sourceRouting whose link has left the pod. */
+/* For a link that has left the pod: removes the rules of interface.sourceRouting, and restores the default route of eth0. */
 int link_routes_clean(struct nl *pod, const struct device_config *config, struct err *err);

@@ -7,6 +7,7 @@
 #include "common/manager/origin/link_net.h"
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
+#include "common/manager/routing/preferred_route.h"
 
 #define IPV6_SUBNET_METRIC 256 /* IP6_RT_PRIO_ADDRCONF, include/net/ip6_route.h */
 
@@ -139,7 +140,12 @@ static int read_main_table(struct pod_routing *pod, struct err *err)
 	if (nl_route_find(pod->nl, &filter, &defaults, err) < 0)
 		return -1;
 	filter.match = is_unclaimed;
-	return defaults.n > 0 ? nl_route_find(pod->nl, &filter, &pod->routes, err) : 0;
+	if (defaults.n > 0 && nl_route_find(pod->nl, &filter, &pod->routes, err) < 0)
+		return -1;
+	LIST_FOR_EACH (struct link_route, route, &pod->routes)
+		if (ip_prefix_is_default(&route->destination) && is_unclaimed(pod, route))
+			route->metric = metric_before_demotion(route->metric);
+	return 0;
 }
 
 int pod_routes_add_own(struct pod_routing *pod, const struct route_list *planned,

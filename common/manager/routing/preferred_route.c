@@ -1,44 +1,65 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The pod's own default route stays as it is, so the preferred route needs a lower metric.
+ * Programs expect the default route in use to be the only one with the ordinary metric: they replace it, or delete it and
+ * add their own. So the preferred route gets that metric, and the routes of eth0 and of other claimed links are demoted:
+ * DEMOTED_METRIC is added to theirs. No state is kept outside the table.
  *
- * In IPv4 the usual metric is 0 already. The preferred route then gets the same metric, and is put first. Of
- * such routes the kernel takes the next one as soon as the neighbor entry of a gateway is stale, but only
- * if both have the same scope (fib_select_default(), net/ipv4/fib_semantics.c). So it has the scope "site".
+ * The steps lose no packet, and each can follow a kill:
  *
- * In IPv6 routes with the same metric share the traffic. If no lower metric is free, the route yields, and is also
- * added as its two halves, which are more specific. netclaim 0.5 and earlier did that for every preferred route. It is
- * the last resort, because VPN clients add the same halves, or expect that only a default route covers everything.
+ * 1. The route is added in front of eth0's, as netclaim 0.6 has left it. In IPv4 it gets the same metric and is put first.
+ *    Of such routes the kernel takes the next one as soon as the neighbor entry of a gateway is stale, but only if both have
+ *    the same scope (fib_select_default(), net/ipv4/fib_semantics.c). So it has the scope "site". In IPv6 routes with the
+ *    same metric share the traffic, so it gets FRONT_METRIC, and is known by its high router preference.
+ * 2. The other routes are demoted.
+ * 3. In IPv6 the route moves to the ordinary metric.
+ *
+ * A route that cannot be copied, such as one with several next hops, is not demoted. Step 1 is then the last one.
  */
 #include "common/manager/routing/preferred_route.h"
 
 #include <linux/icmpv6.h>
+#include <sys/socket.h>
 
+#include "common/manager/origin/link_mark.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/netdev/netlink/nl.h"
 
-/* The metric that a preferred link gives the routes of advertised routers. A configured route must not have it, because the
+/* Demoted routes stay in front of the advertised routes of links that are not preferred: statd/addresses/link_sysctls.c. */
+#define DEMOTED_METRIC  61000
+#define DEMOTED_METRICS 4000
+/* With the metric 1 a preferred link has its advertised routes. A configured route must not have it, because the
  * kernel ignores an advertisement whose route exists already. */
-#define ADVERTISED_METRIC 1
+#define FRONT_METRIC    2
+#define MAX_PLACES      16 /* consecutive metrics for the preferred routes of several links */
 
-/* A summary of the default routes in the table that is to get a preferred route. */
-struct defaults {
-	const struct link_route *own; /* the preferred route itself, if the table has it */
-	uint32_t first_free; /* the lowest metric behind those of other preferred routes */
-	uint32_t lowest,
-		highest;    /* metrics of the rest; lowest is UINT32_MAX if there is none */
-	bool has_preferred; /* of another link */
+enum role {
+	ROLE_PREFERRED,
+	ROLE_OF_ETH0,  /* as the cluster's plugin has made it */
+	ROLE_FALLBACK, /* another route that netclaim has added */
+	ROLE_DEMOTED,
+	ROLE_OF_POD,
+	ROLE_OTHER, /* a half, or a route that was advertised on a claimed link */
 };
 
-static bool is_default_or_half(const void *ctx UNUSED, const struct link_route *route)
+struct ranked_route {
+	struct link_route route;
+	enum role role;
+};
+
+/* The default routes of one family in one table, in the kernel's order, and their halves. */
+LIST_TYPE(defaults, struct ranked_route);
+#define cleanup_defaults __attribute__((cleanup(defaults_fini)))
+
+/* --- reading ------------------------------------------------------------------------------ */
+
+static bool is_demoted(uint32_t metric)
 {
-	return route->destination.length <= 1;
+	return metric >= DEMOTED_METRIC && metric < DEMOTED_METRIC + DEMOTED_METRICS;
 }
 
-static bool has_same_hop(const struct link_route *a, const struct link_route *b)
+uint32_t metric_before_demotion(uint32_t metric)
 {
-	return a->ifindex == b->ifindex && a->proto == b->proto &&
-	       ip_address_equal(&a->gateway, &b->gateway);
+	return is_demoted(metric) ? metric - DEMOTED_METRIC : metric;
 }
 
 bool route_is_preferred(const struct link_route *route)
@@ -49,95 +70,200 @@ bool route_is_preferred(const struct link_route *route)
 	       (route->scope == RT_SCOPE_LINK && route->proto == LINK_PROTO);
 }
 
-static struct defaults sort_defaults(
-	const struct route_list *routes, const struct link_route *wanted)
+static bool is_default_or_half(const void *ctx UNUSED, const struct link_route *route)
 {
-	struct defaults d = {
-		.first_free = ip_prefix_is_v6(&wanted->destination) ? ADVERTISED_METRIC + 1 : 0,
-		.lowest = UINT32_MAX};
+	return route->destination.length <= 1;
+}
 
-	LIST_FOR_EACH (const struct link_route, route, routes) {
-		if (route->destination.length > 0 ||
-			(route->proto == RTPROT_RA && route->metric == ADVERTISED_METRIC))
-			continue;
-		if (has_same_hop(route, wanted)) {
-			d.own = d.own ? d.own
-				      : route; /* the kernel lists the first one first */
-			continue;
-		}
-		d.highest = MAX(d.highest, route->metric);
-		d.has_preferred |= route_is_preferred(route);
-		if (route_is_preferred(route))
-			d.first_free = MAX(d.first_free, route->metric + 1);
-		else
-			d.lowest = MIN(d.lowest, route->metric);
+static bool is_default_route(const void *ctx UNUSED, const struct link_route *route)
+{
+	return route->destination.length == 0;
+}
+
+static bool has_same_hop(const struct link_route *a, const struct link_route *b)
+{
+	return a->ifindex == b->ifindex && a->proto == b->proto &&
+	       ip_address_equal(&a->gateway, &b->gateway);
+}
+
+static bool has_twin(const struct defaults *d, const struct link_route *route, uint32_t metric)
+{
+	LIST_FOR_EACH (const struct ranked_route, other, d)
+		if (other->route.destination.length == 0 && other->route.metric == metric &&
+			has_same_hop(&other->route, route))
+			return true;
+	return false;
+}
+
+static bool has_role(const struct defaults *d, enum role role)
+{
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		if (entry->role == role)
+			return true;
+	return false;
+}
+
+static int read_copies(struct nl *pod, int family, struct route_list *to, struct err *err)
+{
+	const struct route_filter filter = {family, .table = CLUSTER_TABLE,
+		.proto = CLUSTER_PROTO, .match = is_default_route};
+
+	return nl_route_find(pod, &filter, to, err);
+}
+
+/* CLUSTER_TABLE has copies of eth0's routes. Before it exists, each link but a claimed one and a tunnel counts as eth0. */
+static enum role role_of_foreign(
+	struct nl *pod, const struct link_route *route, const struct route_list *copies)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err gone;
+
+	if (copies->n > 0 && route->proto != RTPROT_RA) {
+		LIST_FOR_EACH (const struct link_route, copy, copies)
+			if (copy->ifindex == route->ifindex &&
+				ip_address_equal(&copy->gateway, &route->gateway) &&
+				(copy->metric == metric_in_own_table(route->metric) ||
+					copy->metric == route->metric))
+				return ROLE_OF_ETH0;
+		return ROLE_OF_POD;
 	}
-	return d;
+	if (nl_link_get_by_index(pod, route->ifindex, &link, &gone) < 0 ||
+		link_is_marked(&link))
+		return route->proto == RTPROT_RA ? ROLE_OTHER : ROLE_OF_POD;
+	return str_equal(link.kind, "tun") || str_equal(link.kind, "wireguard") ? ROLE_OF_POD
+										: ROLE_OF_ETH0;
 }
 
-static int add_unless_there(struct nl *pod, const struct link_route *route, struct err *err)
+static enum role role_of(struct nl *pod, const struct link_route *route,
+	const struct route_list *copies, const struct defaults *in_front)
 {
-	return nl_route_add(pod, route, err) < 0 && err->kind != ERR_CONFLICT ? -1 : 0;
+	if (route->destination.length > 0)
+		return ROLE_OTHER;
+	if (is_demoted(route->metric) && route->proto != RTPROT_RA)
+		return ROLE_DEMOTED;
+	/* in IPv4 all routes without a gateway have the form of a preferred one */
+	if (route_is_preferred(route) &&
+		(route->scope != RT_SCOPE_LINK || !has_role(in_front, ROLE_OF_ETH0)))
+		return ROLE_PREFERRED;
+	return route->proto == LINK_PROTO ? ROLE_FALLBACK : role_of_foreign(pod, route, copies);
 }
+
+/* A route of eth0 beside its demoted twin was left by a kill if step 1 has put a route in front of it, or could not.
+ * Otherwise the pod has chosen the same gateway. */
+static void find_lookalikes(struct defaults *d)
+{
+	LIST_FOR_EACH (struct ranked_route, entry, d) {
+		const struct link_route *route = &entry->route;
+
+		if (entry->role == ROLE_PREFERRED)
+			return;
+		if (entry->role == ROLE_OF_ETH0 &&
+			has_twin(d, route, DEMOTED_METRIC + route->metric) &&
+			(!ip_prefix_is_v6(&route->destination) || route->metric > FRONT_METRIC))
+			entry->role = ROLE_OF_POD;
+	}
+}
+
+/* Replaces the contents of *d. */
+static int read_defaults(
+	struct nl *pod, int family, uint32_t table, struct defaults *d, struct err *err)
+{
+	const struct route_filter filter = {
+		family, .table = table, .match = is_default_or_half};
+	cleanup_route_list struct route_list routes = {0}, copies = {0};
+
+	defaults_fini(d);
+	if (nl_route_find(pod, &filter, &routes, err) < 0 ||
+		read_copies(pod, family, &copies, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_route, route, &routes) {
+		const enum role role = role_of(pod, route, &copies, d);
+
+		LIST_ADD(d, (struct ranked_route){*route, role});
+	}
+	find_lookalikes(d);
+	return 0;
+}
+
+/* --- step 1 ------------------------------------------------------------------------------- */
 
 /* Deletes the halves of the route, and its copies with another metric. */
-static int delete_earlier_form(struct nl *pod, const struct route_list *routes,
+static int delete_earlier_form(struct nl *pod, const struct defaults *d,
 	const struct link_route *kept, struct err *err)
 {
-	LIST_FOR_EACH (const struct link_route, route, routes)
-		if (has_same_hop(route, kept) &&
-			(route->destination.length > 0 || route->metric != kept->metric) &&
-			nl_route_del(pod, route, err) < 0)
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		if (has_same_hop(&entry->route, kept) &&
+			(entry->route.destination.length > 0 ||
+				entry->route.metric != kept->metric) &&
+			nl_route_del(pod, &entry->route, err) < 0)
 			return -1;
 	return 0;
 }
 
-/* For a route that cannot be first. If another link has a preferred route, that one must stay in use, so no halves are added. */
-static int add_last(struct nl *pod, const struct route_list *routes, struct link_route route,
-	const struct defaults *d, struct err *err)
-{
-	route.metric = d->own ? d->own->metric : d->highest + 1;
-	if (add_unless_there(pod, &route, err) < 0)
-		return -1;
-	if (d->has_preferred)
-		return delete_earlier_form(pod, routes, &route, err);
-	route.destination.length = 1;
-	for (int half = 0; half < 2; half++) {
-		route.destination.bytes[0] = half ? 0x80 : 0;
-		if (add_unless_there(pod, &route, err) < 0)
-			return -1;
-	}
-	return 0;
-}
-
-static int add_behind_preferred(struct nl *pod, const struct link_route *route, struct err *err)
+/* Chooses the lowest metric behind the routes that stay in front, or the route's own if that is in front of eth0's, too.
+ * The routes that were behind former_metric stay behind. A link that returns gets the first place if that is free. */
+static uint32_t choose_metric(
+	const struct defaults *d, const struct link_route *route, uint32_t former_metric)
 {
 	const bool v6 = ip_prefix_is_v6(&route->destination);
-	const struct route_filter filter = {.family = ip_prefix_family(&route->destination),
-		.table = route->table,
-		.match = is_default_or_half};
-	cleanup_route_list struct route_list routes = {0};
-	struct link_route first = *route;
-	struct defaults d;
+	const uint32_t ordinary = v6 ? IPV6_METRIC : 0;
+	uint32_t first_free = v6 ? FRONT_METRIC : 0, of_eth0 = UINT32_MAX;
+	bool is_in_use = true; /* no route but the pod's is in front */
 
-	if (nl_route_find(pod, &filter, &routes, err) < 0)
+	LIST_FOR_EACH (const struct ranked_route, entry, d) {
+		const uint32_t metric = entry->route.metric;
+		const bool is_second = former_metric == UINT32_MAX && metric > ordinary &&
+				       metric < ordinary + MAX_PLACES;
+
+		if (entry->role == ROLE_OTHER || has_same_hop(&entry->route, route))
+			continue;
+		is_in_use &= entry->role == ROLE_OF_POD;
+		if (entry->role != ROLE_PREFERRED && entry->role != ROLE_OF_POD)
+			of_eth0 = MIN(of_eth0, metric_before_demotion(metric));
+		else if (metric <= MIN(former_metric, UINT32_MAX - MAX_PLACES) &&
+			 (is_in_use || (entry->role == ROLE_PREFERRED && !is_second)))
+			first_free = MAX(first_free, metric + 1);
+	}
+	return route->metric > first_free && route->metric < of_eth0 ? route->metric
+								     : first_free;
+}
+
+/* Whether the first route with this metric is about to be demoted. */
+static bool is_vacated(const struct defaults *d, uint32_t metric)
+{
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		if (entry->role != ROLE_OTHER && entry->route.metric == metric)
+			return entry->role == ROLE_OF_ETH0 || entry->role == ROLE_FALLBACK;
+	return false;
+}
+
+static int add_in_front(
+	struct nl *pod, const struct link_route *route, uint32_t former_metric, struct err *err)
+{
+	const bool v6 = ip_prefix_is_v6(&route->destination);
+	cleanup_defaults struct defaults d = {0};
+	struct link_route first = *route;
+
+	if (read_defaults(pod, ip_prefix_family(&route->destination), route->table, &d, err) <
+		0)
 		return -1;
-	d = sort_defaults(&routes, route);
-	if (d.own && (d.own->metric < d.lowest ||
-			     (route_is_preferred(d.own) &&
-				     (d.own->gateway.bits || d.own->metric == d.lowest))))
-		return delete_earlier_form(pod, &routes, d.own, err);
-	if (d.first_free > d.lowest || (v6 && d.first_free == d.lowest))
-		return add_last(pod, &routes, first, &d, err);
-	if (first.metric < d.first_free || first.metric >= d.lowest)
-		first.metric = d.first_free;
-	if (v6)
-		first.pref = ICMPV6_ROUTER_PREF_HIGH;
-	else if (first.gateway.bits)
+	LIST_FOR_EACH (const struct ranked_route, entry, &d)
+		if (entry->role == ROLE_PREFERRED && has_same_hop(&entry->route, route))
+			return delete_earlier_form(pod, &d, &entry->route, err);
+	first.metric = choose_metric(&d, route, former_metric);
+	first.pref = v6 ? ICMPV6_ROUTER_PREF_HIGH : 0;
+	if (!v6 && first.gateway.bits)
 		first.scope = RT_SCOPE_SITE;
-	if ((v6 ? nl_route_add : nl_route_prepend)(pod, &first, err) < 0)
-		return -1;
-	return delete_earlier_form(pod, &routes, &first, err);
+	for (int place = 0; place < MAX_PLACES; place++, first.metric++) {
+		const bool shares = !v6 && is_vacated(&d, first.metric) &&
+				    !has_twin(&d, &first, first.metric);
+
+		if ((shares ? nl_route_prepend : nl_route_add)(pod, &first, err) == 0)
+			return delete_earlier_form(pod, &d, &first, err);
+		if (err->kind != ERR_CONFLICT)
+			break;
+	}
+	return -1;
 }
 
 static bool has_half(const struct route_list *routes, const struct link_route *whole)
@@ -148,7 +274,7 @@ static bool has_half(const struct route_list *routes, const struct link_route *w
 	return false;
 }
 
-int preferred_route_convert(struct nl *pod, int ifindex, int family, struct err *err)
+int preferred_route_join_halves(struct nl *pod, int ifindex, int family, struct err *err)
 {
 	const struct route_filter filter = {
 		family, ifindex, RT_TABLE_MAIN, .match = is_default_or_half};
@@ -158,8 +284,137 @@ int preferred_route_convert(struct nl *pod, int ifindex, int family, struct err 
 		return -1;
 	LIST_FOR_EACH (const struct link_route, route, &routes)
 		if (route->destination.length == 0 && has_half(&routes, route) &&
-			add_behind_preferred(pod, route, err) < 0)
+			add_in_front(pod, route, UINT32_MAX, err) < 0)
 			return -1;
+	return 0;
+}
+
+/* --- steps 2 and 3, and their reverse ----------------------------------------------------- */
+
+/* Gives a route another metric, unless a different route has that one. */
+static int move_route(struct nl *pod, const struct defaults *d, const struct link_route *route,
+	uint32_t metric, struct err *err)
+{
+	struct link_route moved = *route;
+
+	moved.metric = metric;
+	if (!has_twin(d, route, metric) && nl_route_add(pod, &moved, err) < 0)
+		return err->kind == ERR_CONFLICT ? 0 : -1;
+	if (nl_route_del(pod, route, err) < 0)
+		return -1;
+	/* The metric 0 matches any. If another manager was faster, the request has deleted the moved route. */
+	if (route->metric == 0 && nl_route_add(pod, &moved, err) < 0 &&
+		err->kind != ERR_CONFLICT)
+		return -1;
+	return 0;
+}
+
+/* The last route goes first, so that their order never changes. */
+static int demote_others(struct nl *pod, struct defaults *d, struct err *err)
+{
+	for (size_t i = d->n; i-- > 0;) {
+		const struct link_route *route = &d->v[i].route;
+
+		if ((d->v[i].role != ROLE_OF_ETH0 && d->v[i].role != ROLE_FALLBACK) ||
+			route->metric >= DEMOTED_METRICS || route->is_partial ||
+			route->proto == RTPROT_RA)
+			continue;
+		if (move_route(pod, d, route, DEMOTED_METRIC + route->metric, err) < 0)
+			return -1;
+		d->v[i].role = ROLE_DEMOTED;
+	}
+	return 0;
+}
+
+static bool is_at_front(const struct ranked_route *entry)
+{
+	return entry->role == ROLE_PREFERRED && entry->route.proto == LINK_PROTO &&
+	       entry->route.metric < FRONT_METRIC + MAX_PLACES;
+}
+
+/* Earlier releases have given the link's advertised routes a metric below the ordinary one. The next advertisement
+ * brings them back. */
+static int delete_advertised(
+	struct nl *pod, const struct defaults *d, int ifindex, struct err *err)
+{
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		if (entry->route.proto == RTPROT_RA && entry->route.ifindex == ifindex &&
+			entry->route.destination.length == 0 &&
+			entry->route.metric < IPV6_METRIC &&
+			nl_route_del(pod, &entry->route, err) < 0)
+			return -1;
+	return 0;
+}
+
+/* The routes stay at the front if another route would get ahead of them. */
+static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err *err)
+{
+	uint32_t end = IPV6_METRIC;
+
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		end += is_at_front(entry);
+	LIST_FOR_EACH (const struct ranked_route, entry, d)
+		if (!is_at_front(entry) && entry->role != ROLE_DEMOTED &&
+			entry->role != ROLE_OTHER &&
+			entry->route.metric <
+				(entry->role == ROLE_PREFERRED ? IPV6_METRIC : end))
+			return 0;
+	for (size_t i = d->n; i-- > 0;)
+		if (is_at_front(&d->v[i]) &&
+			(delete_advertised(pod, d, d->v[i].route.ifindex, err) < 0 ||
+				move_route(pod, d, &d->v[i].route, --end, err) < 0))
+			return -1;
+	return 0;
+}
+
+static int take_ordinary_place(struct nl *pod, int family, uint32_t table, struct err *err)
+{
+	cleanup_defaults struct defaults d = {0};
+
+	if (read_defaults(pod, family, table, &d, err) < 0)
+		return -1;
+	if (table == RT_TABLE_MAIN && has_role(&d, ROLE_PREFERRED) &&
+		demote_others(pod, &d, err) < 0)
+		return -1;
+	return family == AF_INET6 ? move_to_ordinary(pod, &d, err) : 0;
+}
+
+int preferred_route_convert(struct nl *pod, int family, struct err *err)
+{
+	cleanup_route_list struct route_list copies = {0}, of_eth0 = {0};
+	struct route_filter filter = {
+		family, .table = RT_TABLE_MAIN, .match = is_default_route};
+
+	/* The routes of eth0 show whether step 2 is done, without a list of all that a routing daemon has learnt. */
+	if (family == AF_INET && read_copies(pod, family, &copies, err) < 0)
+		return -1;
+	if (copies.n > 0) {
+		filter.ifindex = copies.v[0].ifindex;
+		if (nl_route_find(pod, &filter, &of_eth0, err) < 0)
+			return -1;
+		if (of_eth0.n == 0 || of_eth0.v[0].metric >= DEMOTED_METRICS)
+			return 0;
+	}
+	return take_ordinary_place(pod, family, RT_TABLE_MAIN, err);
+}
+
+int preferred_route_restore(struct nl *pod, int family, struct err *err)
+{
+	cleanup_defaults struct defaults d = {0};
+
+	if (read_defaults(pod, family, RT_TABLE_MAIN, &d, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct ranked_route, entry, &d) {
+		const struct link_route *route = &entry->route;
+
+		if (entry->role == ROLE_PREFERRED ||
+			(entry->role == ROLE_OF_POD &&
+				!has_twin(&d, route, DEMOTED_METRIC + route->metric)))
+			break;
+		if (entry->role == ROLE_DEMOTED && !route->is_partial &&
+			move_route(pod, &d, route, route->metric - DEMOTED_METRIC, err) < 0)
+			return err_wrap(err, "restoring the metric of a default route");
+	}
 	return 0;
 }
 
@@ -168,13 +423,11 @@ int preferred_route_convert(struct nl *pod, int ifindex, int family, struct err 
 static bool is_of_link_among(
 	struct nl *pod, const struct link_route *route, const struct strlist *names)
 {
-	struct link_info link = {0};
+	cleanup_link_info struct link_info link = {0};
 	struct err ignored;
-	const bool is_among = nl_link_get_by_index(pod, route->ifindex, &link, &ignored) == 0 &&
-			      strlist_has(names, link.name);
 
-	link_info_fini(&link);
-	return is_among;
+	return nl_link_get_by_index(pod, route->ifindex, &link, &ignored) == 0 &&
+	       strlist_has(names, link.name);
 }
 
 /* Deletes the preferred routes of the outranked links that are in front of the wanted one, and lists them. */
@@ -184,42 +437,53 @@ static int displace(struct nl *pod, const struct link_route *wanted,
 	const struct route_filter filter = {.family = ip_prefix_family(&wanted->destination),
 		.table = wanted->table,
 		.proto = LINK_PROTO,
-		.match = is_default_or_half};
+		.match = is_default_route};
 	cleanup_route_list struct route_list routes = {0};
 
 	if (nl_route_find(pod, &filter, &routes, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_route, route, &routes) {
-		if (route->destination.length > 0)
-			continue;
 		if (has_same_hop(route, wanted))
 			break;
-		if ((!route_is_preferred(route) && !has_half(&routes, route)) ||
+		if (!route_is_preferred(route) || is_demoted(route->metric) ||
 			!is_of_link_among(pod, route, outranked))
 			continue;
-		if (delete_earlier_form(pod, &routes, route, err) < 0 ||
-			nl_route_del(pod, route, err) < 0)
+		if (nl_route_del(pod, route, err) < 0)
 			return -1;
 		LIST_ADD(displaced, *route);
 	}
 	return 0;
 }
 
+static uint32_t lowest_metric(const struct route_list *routes, const struct link_route *like)
+{
+	uint32_t lowest = UINT32_MAX;
+
+	LIST_FOR_EACH (const struct link_route, route, routes)
+		if (route->table == like->table &&
+			ip_prefix_equal(&route->destination, &like->destination))
+			lowest = MIN(lowest, route->metric);
+	return lowest;
+}
+
 int preferred_route_add(struct nl *pod, const struct link_route *route,
-	const struct strlist *outranked, struct err *err)
+	const struct strlist *outranked, const struct route_list *dropped, struct err *err)
 {
 	cleanup_route_list struct route_list displaced = {0};
 	int rc = outranked->n > 0 ? displace(pod, route, outranked, &displaced, err) : 0;
+	const uint32_t former_metric =
+		MIN(lowest_metric(dropped, route), lowest_metric(&displaced, route));
 	struct err later;
 
 	if (rc == 0)
-		rc = add_behind_preferred(pod, route, err);
+		rc = add_in_front(pod, route, former_metric, err);
 	LIST_FOR_EACH (struct link_route, old, &displaced) {
-		old->pref = ICMPV6_ROUTER_PREF_MEDIUM;
-		if (old->scope == RT_SCOPE_SITE)
-			old->scope = RT_SCOPE_UNIVERSE;
-		if (add_behind_preferred(pod, old, rc == 0 ? err : &later) < 0)
+		old->metric = 0;
+		if (add_in_front(pod, old, UINT32_MAX, rc == 0 ? err : &later) < 0)
 			rc = -1;
 	}
-	return rc;
+	if (rc < 0)
+		return -1;
+	return take_ordinary_place(
+		pod, ip_prefix_family(&route->destination), route->table, err);
 }

@@ -1,16 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The default route of a link with defaultRoute: Preferred. It is the first one of its table. */
+/*
+ * The default route of a link with defaultRoute: Preferred. It takes the place of eth0's, which is demoted meanwhile.
+ * All functions can be repeated, also after a kill, and leave the pod's own default routes as they are.
+ */
 
 #include "common/netdev/links/nl_route.h"
 
+/* Returns the metric that a default route has had before it was demoted. */
+uint32_t metric_before_demotion(uint32_t metric);
 /* Whether a default route has the form that preferred_route_add() gives it. */
 bool route_is_preferred(const struct link_route *route);
-/* Adds the route in front of the pod's own default routes, and behind those of earlier links that are preferred,
- * unless outranked has their names. Can be repeated. Also converts the form that netclaim 0.5 and earlier have given
- * the route. */
+/* Adds the route in front of eth0's. It comes behind a default route that the pod has set and uses, and behind those of
+ * earlier links that are preferred, unless outranked has their names. It keeps the place of a default route in `dropped`. */
 int preferred_route_add(struct nl *pod, const struct link_route *route,
-	const struct strlist *outranked, struct err *err);
-/* Converts the link's default routes of this family that have that form. */
-int preferred_route_convert(struct nl *pod, int ifindex, int family, struct err *err);
+	const struct strlist *outranked, const struct route_list *dropped, struct err *err);
+/* Turns the two halves that netclaim 0.5 and earlier have given a link into one route in front of eth0's. */
+int preferred_route_join_halves(struct nl *pod, int ifindex, int family, struct err *err);
+/* Gives the main table's default routes their metrics, if netclaim 0.6 or earlier has added the preferred one. */
+int preferred_route_convert(struct nl *pod, int family, struct err *err);
+/* Gives the demoted routes their metrics back, unless a preferred route or one of the pod is in front of them. */
+int preferred_route_restore(struct nl *pod, int family, struct err *err);

@@ -206,6 +206,7 @@ static int on_candidate(struct nl_msg *msg, void *ctx)
 		(f->ifindex && r.route.ifindex != f->ifindex) || (f->table && r.route.table != f->table) ||
 		(f->proto && r.route.proto != f->proto) || (f->match && !f->match(f->ctx, &r.route)))
 		return NL_OK;
+	r.route.is_partial = !r.is_plain;
 	LIST_ADD(s->found, r.route);
 	return NL_OK;
 }

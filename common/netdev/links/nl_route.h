@@ -21,6 +21,7 @@ struct link_route {
 	uint8_t tos;
 	uint8_t pref;                   /* ICMPV6_ROUTER_PREF_* */
 	bool on_link;                   /* the gateway is on the link even if no subnet has it */
+	bool is_partial;                /* of nl_route_find(): it has more than these fields, so it cannot be copied */
 	int ifindex;                    /* of its link */
 };
 
