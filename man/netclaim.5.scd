@@ -268,10 +268,18 @@ _address_ (text)
 	space gives a fixed address to a pod.
 
 _gateway_ (text)
-	The address of the router, for answers to other subnets and for routes that name no gateway. No pod gets
-	it. There is no default.
+	The address of the router, for answers to other subnets and for routes that name no gateway. It applies
+	to all interfaces in its subnet, whatever the source of their addresses. The network's ranges leave it
+	out. There is no default.
 
-	*Routing* says which router is used without it.
+	The gateway needs no _subnet_. It applies to addresses from a range, DHCP, an IPAM plugin, a claim or an
+	annotation. An interface uses it only if the gateway is in the subnet of one of its addresses, or is
+	link-local in IPv6. A _gateway_ in the address's own range comes first. With _dhcp_ or _ipam_, the network's
+	gateway replaces the offered router, also in the default route. For IPv4 and IPv6 together, use _gateways_
+	instead.
+
+	A static address also gets the _gateway_ of the network's ranges for its subnet, but not the network's
+	_routes_. *Routing* says which router is used without a gateway.
 
 _ranges_ (list of up to 63)
 	Further ranges, such as one of IPv6 or one for a StatefulSet. They are used before _subnet_. See
@@ -371,6 +379,11 @@ _parameters_ (object)
 	_interface.stableMAC_ by default for the types _sriov_ and _bridge_, for _macvlan_ except in mode
 	_passthru_, and for _ipvlan_ with _dhcp_. For _infiniband_ it has _rdma: true_ by default. Writing
 	_driver: vfio-pci_ into _parameters_ also allows that driver.
+
+_gateways_ (list of up to 2)
+	The addresses of the routers, one of IPv4 and one of IPv6. Each is the router of all interfaces in its
+	subnet, whatever the source of their addresses, unless their range has a gateway. A network with one
+	router can have _gateway_ instead. There is no default.
 
 _limits_ (list of up to 1024)
 	What claims may do with the devices; by default everything. The entry that names a claim's namespace
@@ -596,6 +609,11 @@ _parameters_ (object)
 	_addresses_, _addressPool_ and _addressing_ are all ignored. Setting _addresses_, _addressPool_, or an
 	_addressing_ other than _Static_ counts as such a choice. _final: [interface.addressPool]_ in _limits_
 	forbids the choice.
+
+_gateways_ (list of up to 2)
+	The addresses of the routers, one of IPv4 and one of IPv6. Each is the router of all interfaces in its
+	subnet, whatever the source of their addresses, unless their range has a gateway. A network with one
+	router can have _gateway_ instead. There is no default.
 
 _limits_ (list of up to 1024)
 	What claims may do with the devices; by default everything. The entry that names a claim's namespace
@@ -844,10 +862,10 @@ _subnets_ (list of up to 1152)
 
 ; end list
 
-A route of an address pool without a _gateway_ uses the gateway of the range or of the plugin. In these cases
+A route of an address pool without a _gateway_ uses the gateway of the range, the network or the plugin. In these cases
 such a route uses no gateway, and its destination is on the link:
 
-- The address pool has _dhcp_. Use _viaRouter_ for the router of the lease.
+- The address pool has _dhcp_, and the network has no _gateway_. Use _viaRouter_ for the router of the lease.
 - The route has _scope: 253_ or _onLink_.
 - The destination is a multicast group, lies in the interface's subnet, or is the gateway of another route.
 
@@ -921,7 +939,7 @@ An address pool never gives a pod the following addresses:
 
 - An address of the pod's node. statd checks this for each claim, whether the address comes from a range, a plugin
   or a DHCP server.
-- The _gateway_ of the range, or of a route of the address pool or claim. This applies to ranges.
+- The _gateway_ of the range or of the pod's network, or of a route of the address pool or claim. This applies to ranges.
 - An address of another Node, or a load balancer or external address of a Service. This applies to the ranges that
   *netclaim-operatord*(8) divides.
 - A next hop of the node's routes, in any routing table. A range leaves it out, and a plugin is called again. There is
@@ -1512,7 +1530,7 @@ _defaultRoute_ (_Fallback_, _Preferred_ or _None_)
 
 	With _Fallback_ the route has a higher metric, but sockets that are bound to the interface use it. With
 	_Preferred_ it comes first; see *Routing*. With _None_ the pod still answers clients through the router. With
-	_Fallback_ and _Preferred_, the _gateway_ of an address pool or plugin, or the default router of a DHCP
+	_Fallback_ and _Preferred_, the _gateway_ of the network, range or plugin, or the default router of a DHCP
 	lease, becomes the default route if no other default route is given. A lease with classless routes has a
 	default router only if one of them is a default route (RFC 3442). Of several preferred routes, the pod uses that of the interface that is
 	attached first. For the annotation of Multus that is the last entry.
@@ -1634,13 +1652,14 @@ a metric from 61000 to 64999.
 To answer clients in other subnets, an interface needs a _router_. netclaim uses the first of these:
 
 . The gateway of a default route that the claim or network gives the interface.
-. The _gateway_ of the network or range, or the router of the DHCP lease or IPAM plugin. If a lease has
+. The _gateway_ of the range or network, or else the router of the DHCP lease or IPAM plugin. If a lease has
   classless routes, its router is the gateway of their default route, or else of their first route with a gateway.
 . In IPv6, the router that advertises itself.
 . The node's own default router, if the node has an address in the interface's subnet.
 
 A running pod follows a change of _gateway_, of the advertised router and of the node's router. netclaim does not
-take the router from a route that the pod has added itself.
+take the router from a route to a single subnet, or from a route that the pod has added itself. *statctl diagnose*
+asks the same router.
 
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
 A packet from the interface's address uses this table if the main table would send it by a default route,
@@ -1692,8 +1711,8 @@ _routes[].gateway_ (text, up to 43 bytes)
 	pools* has the rules for the routes of a network or address pool.
 
 _routes[].viaRouter_ (boolean)
-	With _true_, the next hop is the _gateway_ of the interface's range, or the router of its DHCP lease or
-	IPAM plugin. The default is _false_.
+	With _true_, the next hop is the _gateway_ of the interface's range or network, or else the router of
+	its DHCP lease or IPAM plugin. The default is _false_.
 
 	If there is none, the route's own _gateway_ is used, and without that the claim is refused.
 
@@ -2264,7 +2283,8 @@ _k8s.v1.cni.cncf.io/networks_. The annotation can have 32 entries and 8,192 byte
 shared network only once. The _limits_ of a network also apply to its values.
 
 An address in _ips_ needs no prefix length if it is in a subnet of the network. The pod then also
-gets the network's gateway and routes. If another host has the address, the pod still starts, and
+gets the network's routes. The network's gateway applies to any address in the gateway's subnet.
+If another host has the address, the pod still starts, and
 an Event reports the conflict. If several networks have a default route, the pod uses that of the
 entry with _default-route_, or else that of the last entry. A gateway in _default-route_ is ignored,
 with the Event _ParameterIgnored_, if netclaim gives the interface no address or only inherited ones.

@@ -316,9 +316,9 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- A request for several devices has a static address, and the devices are not a bond.
 	- Two ResourceClaims have the same static address, and the same _vlan_ or no _vlan_. The
 	  command cannot know whether their devices are in separate networks.
-	- A static address is the _gateway_ of a range in a configuration in the files.
+	- A static address is the _gateway_ of a network or range in a configuration in the files.
 	- A request has _defaultRoute: Preferred_ and static addresses, but neither an address
-	  pool nor a default route.
+	  pool, a default route nor a network that may have a gateway.
 	- A pool or network has _defaultRoute_, but no router for that route.
 	- A route to another subnet gets no gateway, and does not have _scope: 253_.
 	- A VF has _interface.allMulticast_ or _interface.promiscuous_, but not _vf.trust_.
@@ -776,7 +776,8 @@ _whereabouts_
 	_whereabouts.conf_ on the nodes. _network\_name_ becomes _addressSpace_.
 
 _static_
-	_addresses_. If the definition has no addresses, each pod needs _ips_ in its annotation,
+	_addresses_. Their first _gateway_ of each IP family becomes the network's.
+	If the definition has no addresses, each pod needs _ips_ in its annotation,
 	or _interface.addresses_ in its claim. Such addresses replace the network's addresses,
 	and the pod still gets the network's routes.
 

@@ -160,10 +160,6 @@ static int check_route(const struct device_config *c, size_t at, struct err *err
 	const struct route_option *r = &c->routes.v[at];
 	struct relation relation;
 
-	if (r->via_router.v && !r->gateway && config_has_addresses(c))
-		return err_field(err,
-			"parameters.routes[%zu].viaRouter: no range, DHCP server or IPAM plugin names a router for %s: give the route or the range a gateway",
-			at, r->destination->text);
 	if (r->source) {
 		relation = relation_to(c, &r->source->prefix);
 		if (relation.has_family && !relation.is_own)

@@ -28,7 +28,7 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(
 		NULL, REC_STRLIST(struct learnt, routers, "routers", REC_OPTIONAL, 2,
 			      check_ip_address,
-			      "of the range, plugin or DHCP server, by which answers leave")),
+			      "of the network, plugin or DHCP server, by which answers leave")),
 	PARAMETER_PART(NULL,
 		REC_STRLIST(struct learnt, default_gateways, "defaultGateways", REC_OPTIONAL, 2,
 			check_ip_address,
@@ -103,6 +103,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, has_router_metric, "routerMetric", REC_OPTIONAL,
 			"ra_defrtr_metric is behind a preferred route with the ordinary metric")),
+	PARAMETER_PART(NULL,
+		REC_BOOL(struct learnt, awaits_gateway, "awaitsGateway", REC_OPTIONAL,
+			"defaultRoute is Preferred, and the network has no gateway for that route yet")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

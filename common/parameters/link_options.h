@@ -201,12 +201,13 @@ struct learnt {
 	struct rec_bool routes;
 	struct REC_LIST(struct address_fact) addresses; /* all but the static ones */
 	char *address_space;    /* of its address pool; NULL: the default one */
-	struct strlist routers; /* from a range, a plugin or a DHCP server; one of each family at most */
+	struct strlist routers; /* from the network, a plugin or a DHCP server; one of each family at most */
 	struct strlist default_gateways; /* of default-route in the pod's annotation; likewise */
 	/* The interfaces of the pod's annotation whose preferred default routes come behind this link's. As with Multus,
 	 * the entry with the key default-route is first, and otherwise a later entry precedes an earlier one. */
 	struct strlist outranked;
 	struct rec_bool has_vlan_of_network;
+	struct rec_bool awaits_gateway; /* for a preferred default route: statd/addresses/claim_routes.c */
 	char *entry_interface; /* of a device on vfio-pci, so that operatord finds its entry in the annotation */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */

@@ -15,8 +15,8 @@ PARTS_OF(route_fields){
 			"network or address pool uses the gateway of its range.")),
 	PARAMETER_PART(" by the network's router",
 		REC_BOOL(struct route_option, via_router, "viaRouter", REC_OPTIONAL,
-			"With `true`, the next hop is the `gateway` of the interface's range, or the router "
-			"of its DHCP lease or IPAM plugin. The default is `false`.")),
+			"With `true`, the next hop is the `gateway` of the interface's range or network, or else "
+			"the router of its DHCP lease or IPAM plugin. The default is `false`.")),
 	PARAMETER_PART(" from $",
 		REC_IP(struct route_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			check_ip_address,

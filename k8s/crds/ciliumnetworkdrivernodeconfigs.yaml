@@ -341,8 +341,8 @@ spec:
                               VRF.
                             type: integer
                           viaRouter:
-                            description: With `true`, the next hop is the `gateway` of the interface's range, or
-                              the router of its DHCP lease or IPAM plugin. The default is `false`.
+                            description: With `true`, the next hop is the `gateway` of the interface's range or
+                              network, or else the router of its DHCP lease or IPAM plugin. The default is `false`.
                             type: boolean
                     subnets:
                       description: 'Set by the operator in a NodeConfig: the subnets and gateways of the whole address
@@ -874,8 +874,16 @@ spec:
                       maxItems: 256
                     gateway:
                       description: The address of the router, for answers to other subnets and for routes that name
-                        no gateway. No pod gets it. There is no default.
+                        no gateway. It applies to all interfaces in its subnet, whatever the source of their addresses.
+                        The network's ranges leave it out. There is no default.
                       type: string
+                    gateways:
+                      description: The addresses of the routers, one of IPv4 and one of IPv6. Each is the router
+                        of all interfaces in its subnet, whatever the source of their addresses, unless their range
+                        has a gateway. A network with one router can have `gateway` instead. There is no default.
+                      type: array
+                      items:
+                        type: string
                     hostAccess:
                       description: With `true`, the node can reach the network's macvlan pods at their addresses.
                         The default is `false`.
@@ -1117,8 +1125,8 @@ spec:
                               VRF.
                             type: integer
                           viaRouter:
-                            description: With `true`, the next hop is the `gateway` of the interface's range, or
-                              the router of its DHCP lease or IPAM plugin. The default is `false`.
+                            description: With `true`, the next hop is the `gateway` of the interface's range or
+                              network, or else the router of its DHCP lease or IPAM plugin. The default is `false`.
                             type: boolean
                     shared:
                       description: With `true`, a node publishes one device in place of one for each pod, which
@@ -1322,6 +1330,13 @@ spec:
                           type: array
                           items:
                             type: string
+                    gateways:
+                      description: The addresses of the routers, one of IPv4 and one of IPv6. Each is the router
+                        of all interfaces in its subnet, whatever the source of their addresses, unless their range
+                        has a gateway. A network with one router can have `gateway` instead. There is no default.
+                      type: array
+                      items:
+                        type: string
                     ingress:
                       description: The only connections that pods accept through these devices, as in a NetworkPolicy.
                         An empty list allows none. By default all are allowed. A claim can only narrow them.

@@ -42,6 +42,9 @@
 {{- if and $definition .vfPool (not (contains "\"vfPool\":" (toJson $definition.spec))) }}
 {{- fail (printf "network %s: the cluster's CRDs would drop vfPool: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
 {{- end }}
+{{- if and $definition .gateways (not (contains "\"gateways\":" (toJson $definition.spec))) }}
+{{- fail (printf "network %s: the cluster's CRDs would drop gateways: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
+{{- end }}
 {{- if and .shared (or (has .type (list "sriov" "nic" "infiniband")) (eq (toString .mode) "passthru")) }}
 {{- fail (printf "network %s: shared is not supported with the types sriov, nic and infiniband or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}

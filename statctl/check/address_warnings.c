@@ -26,12 +26,18 @@ static const char *member_text(const json_t *object, const char *name)
 	return json_string_value(json_object_get(object, name));
 }
 
-void address_warnings_add_pools(
-	struct address_warnings *w, const struct address_pool_list *pools)
+void address_warnings_add_pools(struct address_warnings *w, const struct node_config_spec *spec)
 {
 	if (!w->gateways)
 		w->gateways = json_object();
-	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
+	LIST_FOR_EACH (const struct pool, pool, &spec->pools.pools)
+		for (size_t k = 0; k < pool->gateways.n; k++) {
+			const struct ip_prefix gateway = ip_prefix_from(pool->gateways.v[k]);
+
+			(void)json_object_set_new(w->gateways, ip_address_text(&gateway).s,
+				json_string(pool_title(pool).s));
+		}
+	LIST_FOR_EACH (const struct address_pool, pool, &spec->address_pools.pools) {
 		address_pool_add_subnets(pool, &w->subnets);
 		for (size_t k = 0; k < pool->ranges.n; k++)
 			if (pool->ranges.v[k].gateway)
@@ -135,7 +141,8 @@ static void check_preferred_route(const struct subject *s)
 
 	if (!r->name || options->default_route.v != DEFAULT_ROUTE_PREFERRED ||
 		options->addresses.n == 0 || options->address_pool ||
-		options->addressing.v != ADDRESSING_STATIC)
+		options->addressing.v != ADDRESSING_STATIC ||
+		(r->may_have_gateway && !r->config.routes.v))
 		return;
 	for (size_t i = 0; i < r->config.routes.n; i++)
 		if (route_is_default(&r->config.routes.v[i]))

@@ -18,7 +18,7 @@ struct address_warnings {
 
 /* Adds the gateways of a configuration. All configurations come before the first object. */
 void address_warnings_add_pools(
-	struct address_warnings *w, const struct address_pool_list *pools);
+	struct address_warnings *w, const struct node_config_spec *spec);
 /* Appends the warnings of a claim, template or class that is accepted, and remembers its addresses.
  * namespace: of an object that names none. */
 void address_warnings_find(struct address_warnings *w, const struct doc *doc,

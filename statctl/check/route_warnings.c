@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/check/route_warnings.h"
 
+#include "common/record/check.h"
+
 static void add_subnet_of(struct ip_set *to, struct ip_prefix address)
 {
 	struct ip_span span = ip_span_of(&address);
@@ -64,31 +66,36 @@ char *route_why_doubtful(const struct device_config *config, const struct route_
 		route->destination->text);
 }
 
-static char *why_no_dhcp_router(
-	const struct device_config *config, const struct address_pool *source)
+/* Whether the network or a range has a gateway for this route, or with NULL for any. network may be NULL. */
+static bool has_gateway(const struct address_pool *pool, const struct pool *network,
+	const struct route_option *route)
+{
+	const bool takes_any = !route || route_has_any_family(route);
+
+	for (size_t i = 0; network && i < network->gateways.n; i++)
+		if (takes_any || is_ipv6(network->gateways.v[i]) == route_is_ipv6(route))
+			return true;
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
+		if (range->gateway &&
+			(takes_any || rec_ip_is_v6(range->gateway) == route_is_ipv6(route)))
+			return true;
+	return false;
+}
+
+static char *why_no_dhcp_router(const struct device_config *config,
+	const struct address_pool *source, const struct pool *network)
 {
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (source && source->dhcp && route->via_router.v && !route->gateway &&
-			route_is_ipv6(route))
+			route_is_ipv6(route) && !has_gateway(source, network, route))
 			return xasprintf(
 				"the route to %s has viaRouter, but DHCP names no IPv6 router, so no pod starts: give the route a gateway",
 				route->destination->text);
 	return NULL;
 }
 
-/* Whether a range has a gateway for this route, or with NULL for any. */
-static bool has_gateway(const struct address_pool *pool, const struct route_option *route)
-{
-	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
-		if (range->gateway &&
-			(!route || route_has_any_family(route) ||
-				rec_ip_is_v6(range->gateway) == route_is_ipv6(route)))
-			return true;
-	return false;
-}
-
-/* Its routes get the gateway of a range or a plugin, but not that of a DHCP server. */
-char *address_pool_why_doubtful(const struct address_pool *pool)
+/* Its routes get the gateway of the network, a range or a plugin, but not that of a DHCP server. */
+char *address_pool_why_doubtful(const struct address_pool *pool, const struct pool *network)
 {
 	cleanup_ip_set struct ip_set subnets = {0};
 	struct device_config config = {0};
@@ -99,17 +106,17 @@ char *address_pool_why_doubtful(const struct address_pool *pool)
 	config.routes.v = pool->routes.v;
 	config.routes.n = pool->routes.n;
 	address_pool_add_subnets(pool, &subnets);
-	why = why_no_dhcp_router(&config, pool);
+	why = why_no_dhcp_router(&config, pool, network);
 	LIST_FOR_EACH (const struct route_option, route, &pool->routes)
-		if (!why && !has_gateway(pool, route))
+		if (!why && !has_gateway(pool, network, route))
 			why = route_why_doubtful(&config, route, &subnets);
 	return why;
 }
 
 /* An IPv6 router may advertise a default route. */
-static bool may_get_default_route(
-	const struct device_config *config, const struct address_pool *source)
+static bool may_get_default_route(const struct pool *pool, const struct address_pool *source)
 {
+	const struct device_config *config = pool->parameters;
 	const bool has_own = config->routes.n > 0;
 
 	if (!has_own && (config->routes.v || (source->routes.v && source->routes.n == 0)))
@@ -122,7 +129,7 @@ static bool may_get_default_route(
 	LIST_FOR_EACH (const struct address_range, range, &source->ranges)
 		if (rec_ip_is_v6(range->subnet))
 			return true;
-	return !has_own && (source->ranges.n == 0 || has_gateway(source, NULL));
+	return !has_own && (source->ranges.n == 0 || has_gateway(source, pool, NULL));
 }
 
 char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *pool)
@@ -140,18 +147,18 @@ char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *
 		return NULL;
 	if (source)
 		address_pool_add_subnets(source, &subnets);
-	why = why_no_dhcp_router(config, source);
+	why = why_no_dhcp_router(config, source, pool);
 	for (size_t i = 0; !why && i < config->routes.n; i++)
 		why = route_why_doubtful(config, &config->routes.v[i], &subnets);
 	if (why || !source || !options->default_route.set ||
 		options->default_route.v == DEFAULT_ROUTE_NONE ||
 		options->addressing.v == ADDRESSING_SLAAC ||
-		may_get_default_route(config, source))
+		may_get_default_route(pool, source))
 		return why;
 	return xasprintf(
 		"defaultRoute: %s has no effect, because the interface gets no default route: %s",
 		default_route_names[options->default_route.v],
-		source->ranges.n > 0 && !has_gateway(source, NULL)
+		source->ranges.n > 0 && !has_gateway(source, pool, NULL)
 			? "set gateway beside the subnet"
 			: "add {destination: default, viaRouter: true} to routes");
 }

@@ -12,7 +12,7 @@ char *route_why_doubtful(const struct device_config *config, const struct route_
 /* Adds the subnets of its ranges. */
 void address_pool_add_subnets(const struct address_pool *pool, struct ip_set *to);
 
-/* Checks the routes of an address pool, and returns the first warning. */
-char *address_pool_why_doubtful(const struct address_pool *pool);
+/* Checks the routes of an address pool, and returns the first warning. network: the pool of its name, or NULL. */
+char *address_pool_why_doubtful(const struct address_pool *pool, const struct pool *network);
 /* Checks the routes and defaultRoute in a pool's parameters, and returns the first warning. */
 char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *pool);

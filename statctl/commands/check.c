@@ -151,7 +151,7 @@ static bool add_node_config(struct checking *c, const json_t *of_node)
 	strlist_add_once(&c->driver_names, config.spec.driver_name);
 	known_pools_add(&c->pools, &config);
 	add_classes_of_networks(c->of_networks, of_node, config.spec.driver_name);
-	address_warnings_add_pools(&c->addresses, &config.spec.address_pools);
+	address_warnings_add_pools(&c->addresses, &config.spec);
 	config_fini(&config);
 	return true;
 }
@@ -392,7 +392,7 @@ static void warn_of_routes(const struct doc *doc, const json_t *object, const st
 			if (strncasecmp(text_at(entry, "mode"), "l3", strlen("l3")) == 0)
 				continue;
 			if (json_object_get(entry, "routes"))
-				warn_of_pool(doc, object, *list, i, ".routes", address_pool_why_doubtful(address_pool_find(&spec->address_pools, name)), to);
+				warn_of_pool(doc, object, *list, i, ".routes", address_pool_why_doubtful(address_pool_find(&spec->address_pools, name), pool), to);
 			if (pool && json_object_get(entry, "parameters"))
 				warn_of_pool(doc, object, *list, i, ".parameters", pool_why_doubtful(spec, pool), to);
 		}
@@ -410,8 +410,11 @@ static void warn_of_bare_filter(const struct doc *doc, const json_t *object, con
 /* Whether the network routes by addresses that only a pod's annotation brings. */
 static bool awaits_annotation(const json_t *spec, const struct network *network, const struct pool *pool)
 {
-	return enables_annotation(spec) && network->definitions.n > 0 && config_routes_by_source(pool->parameters) &&
-	       !config_has_addresses(pool->parameters);
+	bool needs_address = config_routes_by_source(pool->parameters);
+
+	for (size_t i = 0; pool->parameters && i < pool->parameters->routes.n; i++)
+		needs_address |= pool->parameters->routes.v[i].via_router.v && pool->gateways.n > 0;
+	return enables_annotation(spec) && network->definitions.n > 0 && needs_address && !config_has_addresses(pool->parameters);
 }
 
 /* Why the kernel cannot have children of both networks at once; NULL: it can. dmgr-macvlan/siblings.c has these rules on the node. */

@@ -13,6 +13,7 @@
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 #include "statctl/convert/routes.h"
+#include "statd/config/pool.h"
 
 #define DNS_REMARK                                                                             \
 	"is left out, since Multus does not give it to the pod either: use the pod's dnsConfig"
@@ -242,8 +243,20 @@ static void read_host_local(struct section *ipam)
 
 /* --- static ------------------------------------------------------------------------------- */
 
-/* Returns whether there are any. A route's default next hop is the first gateway of its family. */
-static bool read_addresses(struct section *ipam)
+static bool is_router_of(const char *gateway, const char *address)
+{
+	const struct ip_prefix router = ip_prefix_from(gateway), own = ip_prefix_from(address);
+	struct err ignored;
+
+	return check_gateway(gateway, &ignored) == 0 && !ip_address_equal(&own, &router) &&
+	       (ip_prefix_has(&own, &router) ||
+		       (ip_prefix_is_v6(&own) && ip_prefix_is_v6(&router) &&
+			       ip_prefix_is_link_local(&router)));
+}
+
+/* Returns whether there are any. A route's default next hop is the first gateway of its family. That gateway is
+ * appended to routers, which may be NULL, if it is a neighbor of its address. */
+static bool read_addresses(struct section *ipam, json_t *routers)
 {
 	const struct section list = section_list(ipam, "addresses");
 	json_auto_t *addresses = json_array();
@@ -258,11 +271,14 @@ static bool read_addresses(struct section *ipam)
 			(void)json_array_append_new(addresses, json_string(address));
 		else if (c->worst != REMARK_ERROR)
 			section_remark(&s, "address", REMARK_ERROR, "is missing");
-		if (gateway && !c->gateways[is_ipv6(gateway)])
+		if (gateway && !c->gateways[is_ipv6(gateway)]) {
 			c->gateways[is_ipv6(gateway)] = xstrdup(gateway);
+			if (routers && is_router_of(gateway, address))
+				(void)json_array_append_new(routers, json_string(gateway));
+		}
 		if (gateway && !section_any(ipam, "routes"))
 			section_remark(&s, "gateway", REMARK_NOTE,
-				"is only the next hop of routes and of sbr, and there are no routes: add one if the pod needs it");
+				"is only the next hop of routes, of sbr and of answers, and there are no routes: add one if the pod calls other subnets");
 	}
 	if (json_array_size(addresses) == 0)
 		return false;
@@ -274,12 +290,18 @@ static bool read_addresses(struct section *ipam)
 
 static void read_static(struct section *ipam)
 {
+	json_auto_t *routers = json_array();
+
 	ipam->c->has_static_ipam = true;
-	if (!read_addresses(ipam) && ipam->c->worst != REMARK_ERROR) {
+	if (!read_addresses(ipam, routers) && ipam->c->worst != REMARK_ERROR) {
 		ipam->c->annotation_has_ips = true;
 		section_remark(ipam, "addresses", REMARK_NOTE,
 			"there are none, so give each pod \"ips\" in its annotation (that needs multusAnnotation), or interface.addresses in its claim");
 	}
+	if (json_array_size(routers) == 1)
+		conversion_set(ipam->c, "gateway", json_incref(json_array_get(routers, 0)));
+	else if (json_array_size(routers) > 1)
+		conversion_set(ipam->c, "gateways", json_incref(routers));
 	conversion_set_parameter(ipam->c, NULL, "routes", convert_routes(ipam));
 }
 
@@ -379,7 +401,7 @@ static void read_whereabouts(struct section *ipam)
 		section_remark(ipam, "gateway", REMARK_INCOMPLETE,
 			"is left out, since no range has its family: correct it");
 	set_ranges(ipam, &ranges);
-	(void)read_addresses(ipam);
+	(void)read_addresses(ipam, NULL);
 	conversion_set(ipam->c, "routes", convert_routes(ipam));
 	section_drop(ipam,
 		"datastore|kubernetes|etcd_host|etcd_username|etcd_password|etcd_key_file|etcd_"

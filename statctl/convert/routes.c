@@ -76,8 +76,8 @@ json_t *convert_routes(struct section *ipam)
 	return routes;
 }
 
-/* sbr adds a default route by each gateway. netclaim does that for ranges, but a static address
- * has no gateway. */
+/* sbr adds a default route by each gateway. netclaim does that only if the parameters have no routes,
+ * which is where those of static addresses are. */
 static void add_default_routes(struct conversion *c)
 {
 	static const char *const everything[] = {"0.0.0.0/0", "::/0"};

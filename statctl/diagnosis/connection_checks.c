@@ -188,34 +188,23 @@ static bool blame_host_access(const struct diagnosis *d)
 	return no_access || is_hidden_from_node(d);
 }
 
-/* A network can have the field gateway only beside its own subnet. */
 static const char *cure_of_missing_router(const struct diagnosis *d)
 {
-	json_auto_t *settings = d->pool ? packed_open(d->pool->settings) : NULL;
-	const char *source = text_at(settings, "addressPool");
-	const bool has_subnet = *text_at(settings, "subnet") || *text_at(settings, "address");
-	const bool has_ranges = json_array_size(json_object_get(settings, "ranges")) > 0;
-
-	if (d->row->leased)
-		return ip_prefix_is_v6(&d->peer->address)
-			       ? "have the router send IPv6 router advertisements that make it a default router"
-			       : "have the DHCP server name a router (option 3); the pod gets it when its lease is renewed";
-	if (json_object_get(settings, "ipam"))
-		return "set a gateway in the network's ipam, and delete the pod";
-	/* the operator moves a network's own ranges to an address pool of the same name */
-	if (*source && !str_equal(source, text_at(settings, "name")))
-		return "set a gateway in the address pool that the network names as addressPool";
-	if (has_subnet && !has_ranges)
-		return "set the network's gateway";
-	if (has_ranges && !has_subnet)
-		return "set gateway in the entry of ranges that has the pod's subnet";
-	return "set gateway in the entry of ranges that has the pod's subnet; if no entry has it, set the network's gateway";
+	if (config_refuses_routes(d->row->config))
+		return "remove 'routes: []' from the network or the claim, and delete the pod";
+	/* found.router is of the other family */
+	if (d->found.router || !d->pool || !d->pool->settings)
+		return "list the router of the pod's subnet in gateways of the network or pool, which takes one router of each IP family in place of gateway";
+	if (config_has_origin(d->row->config, ORIGIN_RANGE))
+		return "set the network's gateway to the router of the pod's subnet; with several subnets, set gateway in the pod's range";
+	return "set the network's gateway to the router of the pod's subnet";
 }
 
 /* The answer of a UDP server that listens on all addresses may take the way of an unbound socket instead. */
 static void blame_stray_answers(const struct diagnosis *d, const struct way *out)
 {
 	const struct way *unbound = d->found.ways->unbound;
+	const bool has_router = ip_prefix_from(d->found.router).bits == d->peer->address.bits;
 	const bool lacks_route =
 		!is_in_subnet(d) && (out->refusal || out->role.v == ROLE_CLUSTER);
 	cleanup_free char *by = out->refusal ? NULL : describe_way(out);
@@ -228,7 +217,7 @@ static void blame_stray_answers(const struct diagnosis *d, const struct way *out
 				"add the client's subnet to the network, as in routes: [{destination: SUBNET, viaRouter: true}], or remove interface.plain"),
 			"%s is in another subnet, and with interface.plain the pod has no routing rule that sends the answers by %s",
 			PEER(d), d->row->pod_if_name);
-	else if (lacks_route && !d->found.router)
+	else if (lacks_route && !has_router)
 		report_bad(d->report, "route", unless_explained(d, cure_of_missing_router(d)),
 			"%s is in another subnet, and the network has no router for the answers",
 			PEER(d));

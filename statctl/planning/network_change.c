@@ -7,9 +7,9 @@
 #include "statd/config/networks.h"
 
 /* Running pods keep the old value of every field that is in neither list. docs/running-pods.md has the rules. */
-static const char *const live_fields[] = {"routes", "gateway", "discovery", "mtu", "ingress",
-	"egress", "antiSpoofing", "macSpoofCheck", "hostAccess", "routerAdvertisements",
-	"advertisedRoutes", "addressSpace"};
+static const char *const live_fields[] = {"routes", "gateway", "gateways", "discovery", "mtu",
+	"ingress", "egress", "antiSpoofing", "macSpoofCheck", "hostAccess",
+	"routerAdvertisements", "advertisedRoutes", "addressSpace"};
 static const char *const fields_without_effect[] = {"count", "shared", "definitions", "limits",
 	"attributes", "conflictDetection", "addressesPerNode", "nodeLocal", "range", "exclude",
 	"replacesResource", "reconcilerDisabled", "vfPool"};

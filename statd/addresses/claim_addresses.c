@@ -76,8 +76,14 @@ static void add_addresses(struct ip_set *to, const struct device_config *config)
 		add_address(to, options->addresses.v[i].address);
 }
 
-static void add_gateways(struct ip_set *to, const struct address_pool *pool, const struct device_config *config)
+static void add_gateways(struct ip_set *to, const struct address_source *source, const struct device_config *config)
 {
+	const struct address_pool *pool = source->pool;
+	struct ip ip;
+
+	for (size_t i = 0; source->network && i < source->network->gateways.n; i++)
+		if (ip_parse(source->network->gateways.v[i], &ip))
+			ip_set_append(to, (struct ip_span){ip, ip});
 	for (size_t i = 0; i < pool->routes.n; i++)
 		add_address(to, pool->routes.v[i].gateway);
 	for (size_t i = 0; i < config->routes.n; i++)
@@ -87,10 +93,10 @@ static void add_gateways(struct ip_set *to, const struct address_pool *pool, con
 }
 
 /* The operator enlarges a part only if it has no unused address. */
-static void keep_gateways(struct address_turns *turns, const struct address_pool *pool, const struct device_config *config)
+static void keep_gateways(struct address_turns *turns, const struct address_source *source, const struct device_config *config)
 {
 	ip_set_fini(&turns->taken.gateways);
-	add_gateways(&turns->taken.gateways, pool, config);
+	add_gateways(&turns->taken.gateways, source, config);
 }
 
 static bool is_same_row(const struct alloc_row *a, const struct alloc_row *b)
@@ -383,13 +389,14 @@ static int take_from_ranges(const struct pool_request *r, struct device_config *
 	return config_add_addresses(config, ret, ORIGIN_RANGE, err);
 }
 
-static int take_from_pool(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
+static int take_from_pool(const struct pool_request *r, const struct address_source *source, struct device_config *config,
+	struct strlist *ret, struct err *err)
 {
 	if (address_pool_check_safe(r->pool, err) < 0 ||
 		(!config_has_origin(config, ORIGIN_ANNOTATION) && take_from_ranges(r, config, ret, err) < 0))
 		return -1;
 	config_take_address_space(r->pool, config);
-	routes_describe(&(struct address_source){.pool = r->pool}, NULL, config);
+	routes_describe(source, NULL, config);
 	return address_pool_has_ranges(r->pool) ? config_check_routers(config, address_pool_title(r->pool).s, err) : 0;
 }
 
@@ -397,15 +404,20 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err)
 {
 	const char *name = config_interface(config)->address_pool;
-	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+	const struct address_source source = address_source_of(pools, use->network, config);
+	const struct address_pool *pool = source.pool;
 	struct pool_request request = {.pools = pools, .pool = pool, .use = use, .tables = tables, .turns = turns};
 	cleanup_strlist struct strlist taken = {0};
 	int rc;
 
 	if (!name && config_interface(config)->addressing.v == ADDRESSING_DHCP)
 		return 0;
-	if (!name)
-		return config_check_routers(config, "the claim has neither addressPool nor DHCP, so it", err);
+	if (!name) {
+		routes_describe(&source, NULL, config);
+		if (!config_has_addresses(config))
+			return config_check_routers(config, "the claim has no address, so it", err);
+		return config_check_routers(config, use->network ? pool_title(use->network).s : "the claim", err);
+	}
 	if (!pool)
 		return err_field(err,
 			"parameters.interface.addressPool: the configuration of this node has no address pool \"%s\", and no such network with addresses", name);
@@ -420,12 +432,12 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	address_wants_expire(&turns->wants, pools, now_ms());
 	if (pool->ranges.n > 0)
 		list_in_use(pools, tables, use, config, &request.in_use);
-	add_gateways(&request.in_use, pool, config);
+	add_gateways(&request.in_use, &source, config);
 	ip_set_add(&request.excluded, &request.in_use);
 	address_pools_add_reserved(pools, pool->address_space, &request.excluded);
-	rc = take_from_pool(&request, config, &taken, err);
+	rc = take_from_pool(&request, &source, config, &taken, err);
 	if (rc < 0)
-		keep_gateways(turns, pool, config);
+		keep_gateways(turns, &source, config);
 	strlist_add_all(use->given, &taken);
 	ip_set_fini(&request.in_use);
 	ip_set_fini(&request.excluded);
@@ -460,7 +472,8 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
 	const struct address_swap *swap, struct device_config *config, struct err *err)
 {
-	const struct address_pool *pool = address_pool_find(pools, config->interface->address_pool);
+	const struct address_source source = address_source_of(pools, swap->network, config);
+	const struct address_pool *pool = source.pool;
 	struct rec_ip **address = &config->interface->addresses.v[swap->at].address;
 	cleanup_ip_set struct ip_set of_rows = {0}, in_use = {0};
 	struct strlist none = {0};
@@ -468,21 +481,21 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 
 	list_in_use(pools, tables, &(struct address_use){.owner.pod_uid = swap->pod_uid, .given = &none}, config, &of_rows);
 	ip_set_add(&in_use, &of_rows);
-	add_gateways(&in_use, pool, config);
+	add_gateways(&in_use, &source, config);
 	address_pools_add_reserved(pools, pool->address_space, &in_use);
 	taken_add_node(&turns->taken, &in_use);
 	taken_add_answers(&turns->taken, pool->address_space, swap->search_ms, &in_use);
 	other = choose_address(pool, rec_ip_is_v6(*address), &in_use, NULL, turns);
 	address_wants_set(&turns->wants, pool, swap->namespace, swap->claim_name, rec_ip_is_v6(*address), !other);
 	if (!other) {
-		keep_gateways(turns, pool, config);
+		keep_gateways(turns, &source, config);
 		return refuse_taken(pool, *address, &of_rows, &turns->taken, swap->search_ms, err);
 	}
 	config_set_origin(config, *address, ORIGIN_STATIC);
 	free(*address);
 	*address = rec_ip_new(other);
 	config_set_origin(config, *address, ORIGIN_RANGE);
-	routes_describe(&(struct address_source){.pool = pool}, NULL, config);
+	routes_describe(&source, NULL, config);
 	return config_check_routers(config, "the range of its address", err);
 }
 
@@ -525,7 +538,7 @@ int64_t claim_count_free(const struct address_pool *pool, const struct tables *t
 
 	FOR_EACH_ALLOC_ROW (row, tables)
 		add_addresses(&used, row->config);
-	add_gateways(&used, pool, &(struct device_config){0});
+	add_gateways(&used, &(struct address_source){.pool = pool}, &(struct device_config){0});
 	taken_add_node(taken, &used);
 	taken_add_answers(taken, pool->address_space, TAKEN_SKIP_MS, &used);
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {

@@ -34,10 +34,11 @@ struct address_use {
 	bool has_hidden_fields;           /* the node writes no status, so the operator does not hear of it */
 	bool has_operator;                /* the operator divides the node's ranges */
 	const json_t *shortages;          /* address pool -> the operator's text on who has its addresses; may be NULL */
+	const struct pool *network;       /* of the device; may be NULL */
 };
 
 /* Gives the device the addresses of the pool that its parameters name: one of each family that the pool has, which is
- * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. Does nothing if they name none. It gives only the routes if the
+ * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. It gives only the routers and routes if they name none, if the
  * pod's annotation names the addresses, or if a plugin or a DHCP server is asked later. ERR_INVALID: there is no such pool, it has
  * no address for this pod, or the interface has as many addresses as it can have. ERR_BUSY: no address is free. */
 int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
@@ -48,6 +49,7 @@ struct address_swap {
 	size_t at;           /* its index in the parameters */
 	uint64_t search_ms;  /* for how long addresses have been tried for this device */
 	const char *namespace, *claim_name, *pod_uid;
+	const struct pool *network; /* of the device; may be NULL */
 };
 /* Gives the device another address of the same family from its pool, and the routes for it. The node's addresses in turns must be up to
  * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */

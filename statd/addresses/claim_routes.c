@@ -8,6 +8,22 @@
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
+static const struct address_pool *pool_named_in(
+	const struct address_pool_list *pools, const struct device_config *config)
+{
+	const char *name = config_interface(config)->address_pool;
+
+	return name ? address_pool_find(pools, name) : NULL;
+}
+
+struct address_source address_source_of(const struct address_pool_list *pools,
+	const struct pool *network, const struct device_config *config)
+{
+	return (struct address_source){.pool = pool_named_in(pools, config),
+		.network = network,
+		.of_network = network ? pool_named_in(pools, network->parameters) : NULL};
+}
+
 /* Whether the address takes its gateway from the subnets of the address pool. */
 static bool follows_subnets(const struct device_config *config, const struct rec_ip *address)
 {
@@ -98,22 +114,47 @@ static bool is_neighbor(const struct device_config *config, const struct ip_pref
 
 /* --- routers ------------------------------------------------------------------------------ */
 
-/* The gateways of the link's subnets, in the order of its addresses. */
-static void list_gateways(const struct address_source *source,
-	const struct device_config *config, struct strlist *to)
+static const char *first_of_family(const struct strlist *addresses, bool v6)
 {
+	for (size_t i = 0; i < addresses->n; i++)
+		if (is_ipv6(addresses->v[i]) == v6)
+			return addresses->v[i];
+	return NULL;
+}
+
+/* Whether an address of the link leads to the gateway, and the pod is not that router itself. */
+static bool can_use_gateway(const struct device_config *config, const char *text)
+{
+	const struct ip_prefix gateway = ip_prefix_from(text);
+	bool is_reached = false;
+
 	LIST_FOR_EACH (
 		const struct address_option, option, &config_interface(config)->addresses) {
-		const struct rec_ip *gateway =
-			follows_subnets(config, option->address)
-				? pool_gateway_of(source->pool, &option->address->prefix)
-				: NULL;
+		const struct ip_prefix *own = &option->address->prefix;
 
-		if (gateway)
-			strlist_add_once(to, gateway->text);
+		if (ip_address_equal(own, &gateway))
+			return false;
+		is_reached |= is_in("fe80::/10", &gateway)
+				      ? ip_prefix_is_v6(own)
+				      : ip_prefix_has(own, &gateway) && !option->peer &&
+						!option->no_prefix_route.v;
 	}
-	if (source->offer)
-		strlist_add_all(to, &source->offer->gateways);
+	return is_reached;
+}
+
+/* The entry of the field gateways, or NULL. */
+static const char *named_gateway(const struct address_source *source, bool v6)
+{
+	return source->network ? first_of_family(&source->network->gateways, v6) : NULL;
+}
+
+/* The same, but NULL unless the link can use it. */
+static const char *usable_gateway(
+	const struct address_source *source, const struct device_config *config, bool v6)
+{
+	const char *gateway = named_gateway(source, v6);
+
+	return gateway && can_use_gateway(config, gateway) ? gateway : NULL;
 }
 
 /* The gateway of the offer's default route, or with is_any that of its first route that has one. */
@@ -129,18 +170,76 @@ static const char *router_in_routes(const struct address_result *offer, bool v6,
 	return NULL;
 }
 
-/* A DHCP server names its routers only in routes: with classless routes, a client ignores the option Router (RFC 3442). */
-static const char *find_router(const struct strlist *gateways,
-	const struct address_result *offer, const struct device_config *config, bool v6)
+/* For a link that has no ranges: the gateway that the network's ranges have for its subnet, unless the offer has a router. */
+static const char *borrowed_gateway(
+	const struct address_source *source, const struct device_config *config, bool v6)
 {
-	const char *router = router_in_routes(offer, v6, false);
+	if (address_pool_has_ranges(source->pool) || usable_gateway(source, config, v6) ||
+		router_in_routes(source->offer, v6, true) ||
+		(source->offer && first_of_family(&source->offer->gateways, v6)))
+		return NULL;
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		const struct rec_ip *gateway =
+			pool_gateway_of(source->of_network, &option->address->prefix);
 
-	for (size_t i = 0; i < gateways->n; i++)
-		if (is_ipv6(gateways->v[i]) == v6)
-			return gateways->v[i];
-	return router || !config_has_origin(config, ORIGIN_DHCP)
-		       ? router
-		       : router_in_routes(offer, v6, true);
+		if (gateway && rec_ip_is_v6(gateway) == v6 &&
+			can_use_gateway(config, gateway->text))
+			return gateway->text;
+	}
+	return NULL;
+}
+
+/* The gateways of the link's ranges, in the order of its addresses. A family without one gets the network's
+ * gateway, or else those of the offer. */
+static void list_gateways(const struct address_source *source,
+	const struct device_config *config, struct strlist *to)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		const struct rec_ip *gateway =
+			follows_subnets(config, option->address)
+				? pool_gateway_of(source->pool, &option->address->prefix)
+				: NULL;
+
+		if (gateway)
+			strlist_add_once(to, gateway->text);
+	}
+	for (int v6 = 0; v6 < 2; v6++) {
+		const char *gateway = usable_gateway(source, config, v6);
+
+		if (!gateway)
+			gateway = borrowed_gateway(source, config, v6);
+		if (gateway && !first_of_family(to, v6))
+			strlist_add(to, gateway);
+	}
+	for (size_t i = 0; source->offer && i < source->offer->gateways.n; i++)
+		if (!usable_gateway(source, config, is_ipv6(source->offer->gateways.v[i])))
+			strlist_add(to, source->offer->gateways.v[i]);
+}
+
+/* Whether the link gets addresses of this family whose subnets statd never learns. */
+static bool has_unknown_addresses(const struct device_config *config, bool v6)
+{
+	const struct interface_options *options = config_interface(config);
+
+	return options->addressing.v == ADDRESSING_INHERIT ||
+	       (v6 && options->addressing.v == ADDRESSING_SLAAC);
+}
+
+/* A DHCP server names its routers only in routes: with classless routes, a client ignores the option Router (RFC 3442). */
+static const char *find_router(const struct address_source *source,
+	const struct strlist *gateways, const struct device_config *config, bool v6)
+{
+	const char *router = first_of_family(gateways, v6);
+
+	if (!router)
+		router = router_in_routes(source->offer, v6, false);
+	if (!router && config_has_origin(config, ORIGIN_DHCP))
+		router = router_in_routes(source->offer, v6, true);
+	if (!router && has_unknown_addresses(config, v6))
+		router = named_gateway(source, v6);
+	return router;
 }
 
 static void set_routers(const struct address_source *source, const struct strlist *gateways,
@@ -151,7 +250,7 @@ static void set_routers(const struct address_source *source, const struct strlis
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *router = is_outside_pool(source->pool, config, v6)
 					     ? config_router(config, v6)
-					     : find_router(gateways, source->offer, config, v6);
+					     : find_router(source, gateways, config, v6);
 
 		if (router)
 			strlist_add(&routers, router);
@@ -168,6 +267,14 @@ static bool has_own_routes(const struct device_config *config)
 {
 	return config_refuses_routes(config) ||
 	       (config->routes.n > 0 && !learnt_of(config)->routes.v);
+}
+
+static bool has_route(const struct device_config *config, const struct route_option *wanted)
+{
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (rec_equal(&rec_route_option, route, wanted))
+			return true;
+	return false;
 }
 
 static void add_route(struct device_config *to, const struct route_option *route)
@@ -321,10 +428,57 @@ static bool lacks_default_route(const struct device_config *config, bool v6)
 	       (options->default_route.set && options->default_route.v != DEFAULT_ROUTE_NONE);
 }
 
+/* The network's gateway replaces the router of an offered default route. */
+static void take_offered_routes(
+	const struct address_source *source, struct device_config *config)
+{
+	LIST_FOR_EACH (const struct route_option, offered, &source->offer->routes) {
+		const char *gateway = usable_gateway(source, config, route_is_ipv6(offered));
+		struct route_option route = *offered;
+		cleanup_free struct rec_ip *replacement =
+			gateway && route_is_default(offered) ? rec_ip_new(gateway) : NULL;
+
+		if (replacement && route.gateway)
+			route.gateway = replacement;
+		if (!replacement || !has_route(config, &route))
+			add_route(config, &route);
+	}
+}
+
+static bool prefers_default_route(const struct device_config *config)
+{
+	return config_interface(config)->default_route.v == DEFAULT_ROUTE_PREFERRED;
+}
+
+/* Older releases gave a link no borrowed gateway. An update of netclaim must not move a running pod's connections
+ * to it, so a pod of such a release, which lacks awaits_gateway, gets no preferred default route from it. */
+static bool keeps_old_default(const struct address_source *source,
+	const struct device_config *before, const struct device_config *config, bool v6)
+{
+	return before && prefers_default_route(before) && prefers_default_route(config) &&
+	       !has_own_routes(before) && lacks_default_route(before, v6) &&
+	       !learnt_of(before)->awaits_gateway.v && borrowed_gateway(source, config, v6);
+}
+
+static void note_awaited_gateway(const struct address_source *source,
+	const struct device_config *before, struct device_config *config)
+{
+	bool awaits = false;
+
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		awaits |= lacks_default_route(config, rec_ip_is_v6(option->address));
+	awaits &= source->network && prefers_default_route(config) && !has_own_routes(config) &&
+		  !address_pool_has_ranges(source->pool) &&
+		  !keeps_old_default(source, before, config, false) &&
+		  !keeps_old_default(source, before, config, true);
+	if (awaits != learnt_of(config)->awaits_gateway.v)
+		config_learnt(config)->awaits_gateway = (struct rec_bool){awaits, awaits};
+}
+
 static void complete_routes(const struct address_source *source, const struct strlist *gateways,
 	const struct device_config *before, struct device_config *config)
 {
-	const struct address_result *offer = source->offer;
 	const bool has_written_routes = config->routes.n > 0;
 
 	for (size_t i = 0; i < gateways->n; i++)
@@ -336,10 +490,13 @@ static void complete_routes(const struct address_source *source, const struct st
 			use_distant_gateway(
 				source->pool, before, config, gateways->v[i], gateways->n == 1);
 	}
-	for (size_t i = 0; offer && !has_written_routes && i < offer->routes.n; i++)
-		add_route(config, &offer->routes.v[i]);
+	if (source->offer && !has_written_routes)
+		take_offered_routes(source, config);
 	for (size_t i = 0; i < gateways->n && config->routes.n < MAX_LINK_ROUTES; i++) {
-		if (!lacks_default_route(config, is_ipv6(gateways->v[i])))
+		const bool v6 = is_ipv6(gateways->v[i]);
+
+		if (!lacks_default_route(config, v6) ||
+			keeps_old_default(source, before, config, v6))
 			continue;
 		add_default_route(config, gateways->v[i]);
 		config_learnt(config)->routes = (struct rec_bool){true, true};
@@ -444,6 +601,7 @@ void routes_describe(const struct address_source *source, const struct device_co
 				add_offered_default(source->offer, before, v6, config);
 	}
 	config_use_default_gateways(before, config);
+	note_awaited_gateway(source, before, config);
 	if (source->pool && source->pool->discovery.v)
 		add_discovery_routes(config);
 }
@@ -482,14 +640,6 @@ static bool is_slaac_gateway(const struct device_config *config, const char *tex
 bool config_ignores_gateway(const struct device_config *config, const char *gateway)
 {
 	return !gets_known_addresses(config) && !is_slaac_gateway(config, gateway);
-}
-
-static bool has_route(const struct device_config *config, const struct route_option *wanted)
-{
-	LIST_FOR_EACH (const struct route_option, route, &config->routes)
-		if (rec_equal(&rec_route_option, route, wanted))
-			return true;
-	return false;
 }
 
 static void use_default_gateway(

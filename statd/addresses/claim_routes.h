@@ -8,6 +8,7 @@
 
 #include "common/wire/api_address.h"
 #include "statd/config/address_pool.h"
+#include "statd/config/pool.h"
 
 /* Where a link's addresses come from. */
 struct address_source {
@@ -15,7 +16,14 @@ struct address_source {
 		*pool; /* NULL: the link names none, or the node has none of that name */
 	const struct address_result
 		*offer; /* the answer of its plugin or DHCP server, or NULL */
+	/* The link's network or pool, and the address pool in its parameters. Their gateways apply also if the
+	 * link has its addresses from elsewhere. Each may be NULL. */
+	const struct pool *network;
+	const struct address_pool *of_network;
 };
+/* Without an offer. network may be NULL. */
+struct address_source address_source_of(const struct address_pool_list *pools,
+	const struct pool *network, const struct device_config *config);
 
 /* Whether the source still gives addresses of the kind and subnet that the link has. */
 bool routes_fit_source(const struct address_source *source, const struct device_config *config);

@@ -7,6 +7,7 @@
 #include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/network_addresses.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "statd/config/networks.h"
 #include "statd/config/vf_division.h"
 
@@ -24,12 +25,45 @@ const char *const network_type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	[NETWORK_INFINIBAND] = "infiniband",
 	NULL};
 
+/* A network whose ranges have the gateway's family has it in one of their subnets. */
+static int check_gateway_of_ranges(
+	const json_t *ranges, const char *field, const char *text, struct err *err)
+{
+	const struct ip_prefix gateway = ip_prefix_from(text);
+	bool has_family = false;
+
+	if (ip_prefix_is_link_local(&gateway))
+		return 0;
+	JSON_FOR_EACH (range, ranges) {
+		const struct ip_prefix subnet = ip_prefix_from(text_at(range, "subnet"));
+
+		if (ip_prefix_has(&subnet, &gateway))
+			return 0;
+		has_family |= subnet.bits == gateway.bits;
+	}
+	return has_family ? err_set(err, ERR_INVALID, "%s: %s is in no subnet of this network",
+				    field, text)
+			  : 0;
+}
+
 static int check_ranges(const struct network *n, struct err *err)
 {
 	json_auto_t *written = rec_encode(&rec_network, n),
 		    *ranges = network_ranges(written, err);
 
-	return ranges ? 0 : -1;
+	if (!ranges || pool_check_gateways(&n->pool, err) < 0)
+		return -1;
+	if (n->gateway && n->pool.gateways.n > 0)
+		return err_set(err, ERR_INVALID,
+			"gateway: cannot be used with gateways: move it into that list");
+	for (size_t i = 0; i < n->pool.gateways.n; i++)
+		if (check_gateway_of_ranges(ranges, "gateways", n->pool.gateways.v[i], err) < 0)
+			return -1;
+	if (!n->gateway || network_has_own_range(written)) /* checked with that range */
+		return 0;
+	if (check_gateway(n->gateway, err) < 0)
+		return err_wrap(err, "gateway");
+	return check_gateway_of_ranges(ranges, "gateway", n->gateway, err);
 }
 
 static int check_addresses(const struct network *n, struct err *err)
@@ -277,7 +311,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"out. There is no default."),
 	REC_STR(struct network, gateway, "gateway", REC_OPTIONAL, 0, check_ip_address,
 		"The address of the router, for answers to other subnets and for routes that name no gateway. "
-		"No pod gets it. There is no default."),
+		"It applies to all interfaces in its subnet, whatever the source of their addresses. The "
+		"network's ranges leave it out. There is no default."),
 	REC_RECS(struct network, addresses.ranges, "ranges", REC_OPTIONAL, MAX_RANGES - 1,
 		struct address_range, &rec_address_range,
 		"Further ranges, such as one of IPv6 or one for a StatefulSet. They are used before `subnet`."),

@@ -320,6 +320,8 @@ static int add_pool(const struct expansion *x, json_t *filter, const char *addre
 		"extendedResourceName", resource_for_multus(x));
 
 	network_copy_fields(pool, x->written, &rec_pool);
+	if (n->gateway && !network_has_own_range(x->written))
+		(void)json_object_set_new(pool, "gateways", json_pack("[s]", n->gateway));
 	if (n->type.v == NETWORK_NIC)
 		(void)json_object_set_new(pool, "offer", json_pack("[s]", "nics"));
 	if (n->type.v == NETWORK_INFINIBAND)

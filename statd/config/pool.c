@@ -229,14 +229,39 @@ static int check_packets(const struct pool *pool, struct err *err)
 	return packet_filter_check(&pool->packets, err);
 }
 
+int check_gateway(const char *text, struct err *err)
+{
+	static const char *const no_hosts[] = {"0.0.0.0/32", "127.0.0.0/8", "224.0.0.0/4", "255.255.255.255/32", "::/127", "ff00::/8"};
+	const struct ip_prefix gateway = ip_prefix_from(text);
+
+	if (check_ip_address(text, err) < 0)
+		return -1;
+	for (size_t i = 0; i < ARRAY_SIZE(no_hosts); i++) {
+		const struct ip_prefix block = ip_prefix_from(no_hosts[i]);
+
+		if (ip_prefix_has(&block, &gateway))
+			return err_set(err, ERR_INVALID, "%s cannot be the address of a router", text);
+	}
+	return 0;
+}
+
+int pool_check_gateways(const struct pool *pool, struct err *err)
+{
+	if (pool->gateways.n == 2 && is_ipv6(pool->gateways.v[0]) == is_ipv6(pool->gateways.v[1]))
+		return err_set(err, ERR_INVALID, "gateways: has two addresses of one IP family: remove one of them");
+	return 0;
+}
+
 static int check_pool(const void *rec, struct err *err)
 {
 	const struct pool *pool = rec;
 
 	if (pool->parameters && pool->parameters->definitions.n > 0)
 		return err_field(err, "parameters.multusDefinitions: is for a DeviceClass; a network has the field definitions");
-	if (check_parameters(pool, err) < 0 || check_packets(pool, err) < 0)
+	if (check_parameters(pool, err) < 0 || check_packets(pool, err) < 0 || pool_check_gateways(pool, err) < 0)
 		return -1;
+	if (pool->attach.v == POOL_ATTACH_MULTUS && pool->gateways.n > 0)
+		return err_set(err, ERR_INVALID, "gateways: has no effect with \"attach: multus\", where a CNI plugin sets the routes: remove it");
 	if (pool->attach.v == POOL_ATTACH_MULTUS && !pool->resource_name)
 		return err_set(err, ERR_INVALID, "resourceName: is missing; Multus finds devices by it");
 	if (pool->attach.v == POOL_ATTACH_MULTUS && pool->vf_pool)

@@ -48,6 +48,7 @@ struct pool {
 	struct packed *attributes; /* pool_attributes.h */
 	struct rec_bool is_preferred;
 	struct device_config *parameters; /* as written; NULL: none */
+	struct strlist gateways;          /* one of each family at most */
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing, mac_spoof_check;
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
@@ -76,6 +77,10 @@ extern const struct rec_desc rec_pool;
 	REC_SUB(struct pool, parameters, "parameters", REC_OPTIONAL, struct device_config, &rec_parameters, \
 		"Defaults for the parameters of the devices. The parameters of a class or claim override " \
 		"them."), \
+	REC_STRLIST(struct pool, gateways, "gateways", REC_OPTIONAL, 2, check_gateway, \
+		"The addresses of the routers, one of IPv4 and one of IPv6. Each is the router of all " \
+		"interfaces in its subnet, whatever the source of their addresses, unless their range has a " \
+		"gateway. A network with one router can have `gateway` instead. There is no default."), \
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit, \
 		"What claims may do with the devices; by default everything. The entry that names a claim's " \
 		"namespace applies, or else the entry without `namespaces`. If both are missing, the claim is " \
@@ -95,6 +100,10 @@ extern const struct rec_desc rec_pool;
 /* GUARDS_*, or 0 if the pool allows any source. pool may be NULL. */
 int pool_guards(const struct pool *pool);
 int check_memlock(const char *text, struct err *err);
+/* Refuses what cannot be the address of a router. */
+int check_gateway(const char *text, struct err *err);
+/* Refuses two gateways of one family. */
+int pool_check_gateways(const struct pool *pool, struct err *err);
 
 /* Attributes for the devices that a filter matches, in whatever pool. */
 struct device_attributes {

@@ -16,8 +16,9 @@ static int try_addresses(const struct example_claim *e, const struct tables *tab
 	const struct address_pool *pool =
 		options->address_pool ? address_pool_find(pools, options->address_pool) : NULL;
 	cleanup_strlist struct strlist given = {0};
-	struct address_use use = {
-		.owner = plan_address_owner(plan, plan->items, false), .given = &given};
+	struct address_use use = {.owner = plan_address_owner(plan, plan->items, false),
+		.given = &given,
+		.network = e->pool};
 	cleanup_free char *namespace = NULL, *pod = NULL;
 	struct address_turns turns = {0};
 	int rc;

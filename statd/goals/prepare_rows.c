@@ -21,6 +21,9 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 		.has_hidden_fields = s->cluster.object.hidden != NULL,
 		.has_operator = s->cluster.object.is_operators,
 		.shortages = s->cluster.object.shortages,
+		.network = item->logical_pool
+				   ? pool_find(&s->config.spec.pools, item->logical_pool)
+				   : NULL,
 	};
 	const struct device_row *row = device_row_get(&s->tables, item->result->device);
 	const char *holder = strmap_get(&s->broken_devices, item->result->device);

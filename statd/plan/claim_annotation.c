@@ -222,8 +222,9 @@ static bool needs_ips(const struct pool *pool)
 	if (!c || config_has_addresses(c))
 		return false;
 	LIST_FOR_EACH (const struct route_option, route, &c->routes)
-		has_gateway |= route->gateway && !route->on_link.v &&
-			       !is_link_local(&route->gateway->prefix);
+		has_gateway |= route->gateway ? !route->on_link.v &&
+							!is_link_local(&route->gateway->prefix)
+					      : route->via_router.v;
 	return has_gateway || config_routes_by_source(c);
 }
 

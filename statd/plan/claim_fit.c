@@ -78,6 +78,12 @@ int config_check_reachable(const struct device_config *config, struct err *err)
 	struct interface_options interface = *config_interface(config);
 	struct device_config as_static = *config;
 
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route->via_router.v && !route->gateway && config_has_addresses(config) &&
+			interface.addressing.v != ADDRESSING_SLAAC)
+			return err_field(err,
+				"parameters.routes[%td].viaRouter: no network, DHCP server or IPAM plugin names a router for %s: give the route or the network a gateway",
+				route - config->routes.v, route->destination->text);
 	if (interface.addressing.v == ADDRESSING_SLAAC ||
 		interface.addressing.v == ADDRESSING_INHERIT)
 		return parameters_check(config, err);

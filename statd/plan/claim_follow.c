@@ -26,10 +26,11 @@ const struct pool *pool_of_row(const struct node_config_spec *spec, const struct
 struct address_source source_of_row(
 	const struct node_config_spec *spec, const struct alloc_row *row)
 {
-	const char *name = config_interface(row->config)->address_pool;
+	struct address_source source =
+		address_source_of(&spec->address_pools, pool_of_row(spec, row), row->config);
 
-	return (struct address_source){
-		name ? address_pool_find(&spec->address_pools, name) : NULL, row->offer};
+	source.offer = row->offer;
+	return source;
 }
 
 static int check_description(

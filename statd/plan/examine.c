@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "statd/addresses/claim_routes.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/plan/claim_limits.h"
@@ -212,6 +213,11 @@ static void examine_limits(const struct examining *x, const struct asking *a)
 	}
 }
 
+static bool may_have_gateway(const struct pool *pool)
+{
+	return pool && (pool->gateways.n > 0 || config_interface(pool->parameters)->address_pool);
+}
+
 static int fit_pool(const struct asking *a, const struct known_pool *known, struct example_fit *ret, struct err *err)
 {
 	struct device_config config = {0};
@@ -224,6 +230,9 @@ static int fit_pool(const struct asking *a, const struct known_pool *known, stru
 		rc = err_field(err,
 			"parameters.interface.addressPool: no configuration with %s has an address pool \"%s\"",
 			pool_title(&known->pool).s, address_pool);
+	if (rc == 0 && !address_pool && config_interface(&config)->addresses.n > 0 &&
+		config_interface(&config)->addressing.v == ADDRESSING_STATIC && !may_have_gateway(&known->pool))
+		rc = config_check_routers(&config, pool_title(&known->pool).s, err);
 	rec_fini(&rec_device_config, &config);
 	return rc;
 }
@@ -297,6 +306,7 @@ static void examine_request(struct examining *x, const char *name, const char *c
 	if (n_class > 0 || asking.has_own || has_defaults) {
 		request.name = xstrdup_opt(name);
 		request.unknown_class = *class_name && !class ? xstrdup(class_name) : NULL;
+		request.may_have_gateway = may_have_gateway(pool);
 		request.written = list_written(x, key);
 		LIST_ADD(x->ret, request);
 	}

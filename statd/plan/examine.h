@@ -17,6 +17,7 @@ struct examined_request {
 	char *unknown_class;
 	enum device_kind kind; /* that its device may be; 0: its pool is unknown */
 	bool is_by_multus;
+	bool may_have_gateway; /* from its pool, which is known */
 	bool has_several; /* devices, or may have */
 	json_t *written; /* a list of the document's own parameters that apply to the request, for their lines */
 };

@@ -20,6 +20,7 @@
 #include "common/record/check.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/allocations/addresses.h"
+#include "statd/plan/claim_follow.h"
 
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
 {
@@ -72,6 +73,7 @@ static int replace(struct goal *g, struct allocation *a, const struct address_po
 	swap.namespace = row.claim_namespace;
 	swap.claim_name = row.claim_name;
 	swap.pod_uid = row.pod_uid;
+	swap.network = pool_of_row(&s->config.spec, &row);
 	rc = claim_replace_address(&s->config.spec.address_pools, &s->tables, &s->address_turns,
 		&swap, row.config, err);
 	if (rc == 0 && a->aim == AIM_ATTACHED) {

@@ -200,7 +200,7 @@ static const struct taking {
 		.link = "{'interface': {'addressing': 'DHCP'}, 'routes': [{'destination': 'default', 'viaRouter': true}]}"},
 	{.name = "no router without a pool",
 		LAN(TWO),
-		"invalid: the route to default has viaRouter, but the claim has neither addressPool nor DHCP, so it names no IPv4 router: give the route a gateway",
+		"invalid: the route to default has viaRouter, but the claim has no address, so it names no IPv4 router: give the route a gateway",
 		.link = "{'routes': [{'destination': 'default', 'viaRouter': true}]}"},
 	{.name = "a client's MAC address with DHCP",
 		LAN("'dhcp': {}"),

@@ -74,6 +74,7 @@ static char *change_text(const struct alloc_row *row)
 #define MTU(n)                ", 'parameters': {'interface': {'mtu': " #n "}}"
 #define LINK(interface, rest) "{'interface': {'addressPool': 'lan'" interface "}" rest "}"
 #define OWN                   "range=10.0.0.5/24"
+#define BY_HAND               "static=10.0.0.5/24"
 #define FAR                   "{'destination': '10.9.0.0/16', 'gateway': '10.0.0.1'}"
 #define HAS_FAR               ", 'routes': [" FAR "], 'learnt': {'routes': true, 'routers': ['10.0.0.1']}"
 #define BY_ROUTER             "10.9.0.0/16>10.0.0.1 routers 10.0.0.1"
@@ -189,6 +190,52 @@ static const struct {
 		"",
 		"names a router",
 		LEASE("")},
+	{.name = "a gateway for a static address",
+		"'gateway': '10.0.0.1'",
+		"{}",
+		BY_HAND,
+		"routers 10.0.0.1",
+		CHANGE_ROUTER},
+	{.name = "a gateway in another subnet", "'gateway': '10.1.0.1'", "{}", BY_HAND, "", ""},
+	{.name = "the pod is the gateway", "'gateway': '10.0.0.5'", "{}", BY_HAND, "", ""},
+	{.name = "a link-local gateway needs IPv6",
+		"'gateway': 'fe80::1'",
+		"{}",
+		BY_HAND,
+		"",
+		""},
+	{.name = "a gateway for SLAAC",
+		"'gateways': ['10.0.0.1', 'fd00::1']",
+		"{'interface': {'addressing': 'SLAAC'}}",
+		NULL,
+		"routers fd00::1",
+		CHANGE_ROUTER},
+	{.name = "a gateway instead of the plugin's",
+		"'ipam': {'type': 'x'}, 'gateway': '10.0.0.1'",
+		LINK("", ""),
+		"plugin=10.0.0.5/24",
+		"0.0.0.0/0>10.0.0.1 routers 10.0.0.1",
+		"routes " CHANGE_ROUTER,
+		NULL,
+		LEASE(", 'gateways': ['10.0.0.2'], 'routes': [{'destination': '0.0.0.0/0', 'gateway': '10.0.0.2'}]")},
+	{.name = "a static pod of an older release keeps its default route",
+		ROUTED,
+		"{'interface': {'defaultRoute': 'Preferred'}}",
+		BY_HAND,
+		"routers 10.0.0.1",
+		CHANGE_ROUTER},
+	{.name = "also at the next look",
+		ROUTED,
+		"{'interface': {'defaultRoute': 'Preferred'}, 'learnt': {'routers': ['10.0.0.1']}}",
+		BY_HAND,
+		"routers 10.0.0.1",
+		""},
+	{.name = "a static pod that awaits the gateway",
+		ROUTED,
+		"{'interface': {'defaultRoute': 'Preferred'}, 'learnt': {'awaitsGateway': true}}",
+		BY_HAND,
+		"default>10.0.0.1 routers 10.0.0.1",
+		"routes " CHANGE_ROUTER},
 };
 
 START_TEST(description_of_a_running_pod)

@@ -9,8 +9,7 @@
 #define LEAST_WITH_EDGES 8 /* addresses of a subnet */
 
 /* The fields of a network that make its ranges. */
-static const char *const of_range[] = {
-	"subnet", "range", "gateway", "address", "exclude", "ranges"};
+static const char *const of_range[] = {"subnet", "range", "address", "exclude", "ranges"};
 
 const char *const dhcp_host_name_names[] = {[HOST_NAME_POD] = "pod",
 	[HOST_NAME_POD_AND_NAMESPACE] = "podAndNamespace",
@@ -160,6 +159,11 @@ static int check_range(const json_t *range, const char *field, struct err *err)
 	return err_set(err, ERR_INVALID, "%s", why.message);
 }
 
+bool network_has_own_range(const json_t *network)
+{
+	return *text_at(network, "subnet") || *text_at(network, "address");
+}
+
 /* Appends the range that subnet, range, address and gateway stand for, if the network has any. */
 static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
 {
@@ -173,12 +177,10 @@ static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
 			"address: cannot be used with range: give the fixed address a network of its own");
 	if (*address && set_fixed_address(range, address, err) < 0)
 		return err_wrap(err, "address");
-	if (!*text_at(range, "subnet")) {
-		if (!*ends && !*text_at(range, "gateway"))
-			return 0;
-		return err_set(err, ERR_INVALID, "%s: needs subnet, like 192.168.1.0/24",
-			*ends ? "range" : "gateway");
-	}
+	if (!*text_at(range, "subnet"))
+		return *ends ? err_set(err, ERR_INVALID,
+				       "range: needs subnet, like 192.168.1.0/24")
+			     : 0;
 	if (*ends && set_ends(range, ends, err) < 0)
 		return err_wrap(err, "range");
 	if (!*ends && !*address)
@@ -345,6 +347,8 @@ json_t *spec_with_address_pools(const json_t *spec)
 		(void)json_array_append_new(networks, rest);
 		if (!pool || json_object_get(names, text_at(pool, "name")))
 			continue;
+		if (network_has_own_range(network))
+			(void)json_object_del(rest, "gateway");
 		for (size_t i = 0; i < ARRAY_SIZE(of_range); i++)
 			(void)json_object_del(rest, of_range[i]);
 		for (size_t i = 0; i < rec_shared_addresses.n_fields; i++)

@@ -12,6 +12,8 @@ extern const struct rec_desc rec_shared_addresses; /* ADDRESS_POOL_SHARED_FIELDS
 /* Copies each field of the table that the network has, and `to` does not have yet. */
 void network_copy_fields(json_t *to, const json_t *network, const struct rec_desc *table);
 
+/* Whether it has subnet or address. Its field gateway then becomes a part of that range. */
+bool network_has_own_range(const json_t *network);
 /* The ranges that a network's subnet, range, address, gateway, ranges and exclude stand for, as a new
  * list, which may be empty. NULL: err names the invalid field. */
 json_t *network_ranges(const json_t *network, struct err *err);

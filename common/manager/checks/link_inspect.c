@@ -8,6 +8,7 @@
 #include "common/manager/checks/link_probe.h"
 #include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
+#include "common/manager/routing/link_router.h"
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 #include "common/wire/api.h"
@@ -36,53 +37,23 @@ static const struct own_address *node_address_near(const struct node_net *node, 
 	return NULL;
 }
 
-/* The router of the address's source, or else the gateway of a route, or else the node's router in that subnet. */
-static struct ip_prefix router_of_address(
-	const struct link_inspection *k, const struct ip_prefix *address)
+/* The destination's family comes first. A router that is the node itself is not asked. */
+static int find_link_router(const struct link_inspection *k, const struct link_info *link,
+	const struct address_list *addresses, struct link_router *ret, struct err *err)
 {
-	const struct device_config *config = k->request->allocation->config;
-	const struct own_address *near = node_address_near(k->node, ip_of(address));
-	struct ip_prefix router =
-		ip_prefix_from(config_router(config, ip_prefix_is_v6(address)));
+	const struct claimed_link own = {.info = link,
+		.config = k->request->allocation->config,
+		.addresses = *addresses};
+	const bool v6_first = ip_prefix_from(k->request->destination).bits == 128;
 
-	if (config_refuses_routes(config))
-		return (struct ip_prefix){0};
-	LIST_FOR_EACH (const struct route_option, route, &config->routes) {
-		const struct ip_prefix gateway = *rec_ip_prefix(route->gateway);
-
-		if (!router.bits && ip_prefix_has(address, &gateway))
-			router = gateway;
+	for (int i = 0; i < 2; i++) {
+		if (link_router_read(k->pod, k->node, &own, v6_first != i, ret, err) < 0)
+			return -1;
+		if (ret->address.bits && !ip_set_has(&k->node->addresses, ip_of(&ret->address)))
+			return 0;
 	}
-	if (router.bits || !near)
-		return router;
-	router = node_net_router(k->node, near);
-	return ip_prefix_has(address, &router) || ip_prefix_is_link_local(&router)
-		       ? router
-		       : (struct ip_prefix){0};
-}
-
-/* Of the first address that the link has now, and that has a router. The destination's family comes first. The pod or the
- * node may be the router itself. */
-static struct ip_prefix find_link_router(
-	const struct link_inspection *k, const struct strlist *present)
-{
-	const struct interface_options *options =
-		config_interface(k->request->allocation->config);
-	const unsigned wanted_bits = ip_prefix_from(k->request->destination).bits;
-	struct ip_prefix best = {0};
-
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses) {
-		const struct ip_prefix address = option->address->prefix;
-		const struct ip_prefix router = router_of_address(k, &address);
-
-		if (router.bits && strlist_has(present, ip_prefix_text(&address).s) &&
-			!ip_address_equal(&router, &address) &&
-			!ip_set_has(&k->node->addresses, ip_of(&router)) &&
-			(!best.bits ||
-				(best.bits != wanted_bits && router.bits == wanted_bits)))
-			best = router;
-	}
-	return best;
+	*ret = (struct link_router){0};
+	return 0;
 }
 
 /* A known host is asked by unicast, so that its entry stays in use meanwhile. */
@@ -120,11 +91,15 @@ static int ask_router_from_node(const struct link_inspection *k, const struct ip
 
 /* After the first round the pod asks by broadcast: the router may have another MAC address by now. */
 static int ask_router(const struct link_inspection *k, const struct link_info *link,
-	struct link_findings *to, struct err *err)
+	const struct address_list *addresses, struct link_findings *to, struct err *err)
 {
-	const struct ip_prefix router = find_link_router(k, &to->addresses);
 	struct neighbor_entry entry;
+	struct link_router found;
+	struct ip_prefix router;
 
+	if (find_link_router(k, link, addresses, &found, err) < 0)
+		return -1;
+	router = found.address;
 	if (!router.bits)
 		return 0;
 	to->router = text_of(&router);
@@ -141,7 +116,7 @@ static int ask_router(const struct link_inspection *k, const struct link_info *l
 	}
 	if (ask_neighbor(k->pod, link->ifindex, &router, "", err) < 0)
 		return -1;
-	return ask_router_from_node(k, &router, to, err);
+	return found.is_from_pod ? 0 : ask_router_from_node(k, &router, to, err);
 }
 
 /* --- other hosts with the same address ---------------------------------------------------- */
@@ -325,7 +300,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		return -1;
 	if (r->announces.v)
 		return announce_again(k->pod, link.ifindex, &addresses, err);
-	if (ask_router(k, &link, ret, err) < 0)
+	if (ask_router(k, &link, &addresses, ret, err) < 0)
 		return -1;
 	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))
 		ret->lacks_uplink = known(true);

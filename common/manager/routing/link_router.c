@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
+#include "common/manager/routing/pod_routes.h"
 
 bool is_route_of(const struct pod_routing *pod, const struct claimed_link *link,
 	const struct link_route *route)
@@ -54,19 +56,21 @@ static struct ip_prefix router_of_node(
 	return (struct ip_prefix){0};
 }
 
-static struct ip_prefix find_router(const struct link_cluster *cluster,
-	const struct pod_routing *pod, const struct claimed_link *link)
+static struct ip_prefix find_router(const struct node_net *node, const struct pod_routing *pod,
+	const struct claimed_link *link)
 {
 	struct ip_prefix router = default_gateway(pod, link, false);
 	bool has_address = false;
 
+	if (!config_has_addresses(link->config) || config_refuses_routes(link->config))
+		return (struct ip_prefix){0};
 	if (!router.bits)
 		router = ip_prefix_from(config_router(link->config, pod->v6));
 	if (!router.bits)
 		router = default_gateway(pod, link, true);
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses)
 		if (!router.bits && takes_requests(pod, a))
-			router = router_of_node(cluster->node, a);
+			router = router_of_node(node, a);
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
 		if (ip_address_equal(&a->local, &router)) /* the pod is the router */
 			return (struct ip_prefix){0};
@@ -90,9 +94,8 @@ struct link_route link_router_route(const struct link_cluster *cluster,
 		.type = RTN_UNICAST,
 		.ifindex = link->info->ifindex};
 
-	if (link->info->up && config_has_addresses(link->config) &&
-		!config_interface(link->config)->vrf && !config_refuses_routes(link->config))
-		route.gateway = find_router(cluster, pod, link);
+	if (link->info->up && !config_interface(link->config)->vrf)
+		route.gateway = find_router(cluster->node, pod, link);
 	route.on_link = !ip_prefix_is_link_local(&route.gateway);
 	LIST_FOR_EACH (const struct link_route, other, &pod->routes) {
 		if (!is_route_of(pod, link, other) || other->table != RT_TABLE_MAIN)
@@ -103,4 +106,26 @@ struct link_route link_router_route(const struct link_cluster *cluster,
 			memcpy(route.metrics, other->metrics, sizeof(route.metrics));
 	}
 	return route;
+}
+
+int link_router_read(struct nl *nl, const struct node_net *node,
+	const struct claimed_link *link, bool v6, struct link_router *ret, struct err *err)
+{
+	const struct interface_options *options = config_interface(link->config);
+	struct pod_routing pod = {.nl = nl, .v6 = v6};
+	struct ip_prefix advertised;
+	int rc = 0;
+
+	if (options->vrf) /* pod_routes.h leaves such a link out */
+		link_routes_describe(
+			link->info->ifindex, link->config, NULL, &link->addresses, &pod.routes);
+	else
+		rc = pod_routes_add_link(&pod, link, err);
+	ret->address = find_router(node, &pod, link);
+	advertised = default_gateway(&pod, link, true);
+	ret->is_from_pod = options->addressing.v == ADDRESSING_INHERIT ||
+			   (!config_router(link->config, v6) &&
+				   ip_address_equal(&ret->address, &advertised));
+	route_list_fini(&pod.routes);
+	return rc;
 }

@@ -19,3 +19,11 @@ struct ip_prefix link_router_advertised(
 /* The default route for packets from the link's addresses. Its gateway is none if the link has no router. */
 struct link_route link_router_route(const struct link_cluster *cluster,
 	const struct pod_routing *pod, const struct claimed_link *link);
+
+struct link_router {
+	struct ip_prefix address; /* none if the link has no router */
+	bool is_from_pod; /* it is from the pod's routes, which a program there may have changed */
+};
+/* Makes the same choice for one link that is up and has its addresses, also if it is in a VRF. */
+int link_router_read(struct nl *nl, const struct node_net *node,
+	const struct claimed_link *link, bool v6, struct link_router *ret, struct err *err);

@@ -223,6 +223,8 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
         if case == "two-families":  # a bound socket uses the range's gateway
             for to, own, router in zip(OUTSIDE, ("10.8.0.2", "fd00:8::2"), PEER, strict=True):
                 expected["ways"][f"{to} from {own}"] = ("net1", router)
+        if case in ("static", "ipvlan-l3"):  # and that of the static address
+            expected["ways"][f"{OUTSIDE[0]} from 10.8.0.7"] = ("net1", PEER[0])
         if case == "dhcp-121":  # and the router of the lease's first route
             expected["ways"][f"{OUTSIDE[0]} from 10.8.0.77"] = ("net1", "10.8.0.9")
         assert found == expected

@@ -7,7 +7,6 @@ import subprocess
 import pytest
 
 import mprpc
-from dhcpd import Dhcpd
 from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, pod_named
 from procs import BUILD, STATD_USER, wait_for
 from world import (
@@ -18,7 +17,6 @@ from world import (
     PEER,
     ROUTER,
     UPLINK,
-    WIRE,
     World,
     configure,
     reaches,
@@ -266,20 +264,6 @@ def test_client_behind_a_router_that_the_network_lacks(node):
     with web(node, ON_WIRE):
         said = cause(node, "from", OUTSIDE[0])
         assert "has no router for the answers" in said and "the network's gateway" in said
-
-
-def test_gateway_of_a_network_with_only_ranges_belongs_into_a_range(node):
-    with web(node, {"name": "lan", "parent": "second", "ranges": [{"subnet": "10.8.0.0/24"}]}):
-        assert "set gateway in the entry of ranges" in cause(node, "from", OUTSIDE[0])
-
-
-def test_client_behind_a_router_that_the_dhcp_server_does_not_name(node, world):
-    server = Dhcpd(node.directory, world.peer, WIRE)
-    world.callback(server.stop)
-    server.start("--dhcp-option=option:router")
-    with web(node, {"name": "lan", "parent": "second", "dhcp": True}):
-        said = cause(node, "from", OUTSIDE[0])
-        assert "the DHCP server name a router" in said and "gateway" not in said
 
 
 def test_no_packet_goes_to_the_named_address(node, world):
