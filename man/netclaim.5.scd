@@ -1662,25 +1662,28 @@ take the router from a route to a single subnet, or from a route that the pod ha
 asks the same router.
 
 An interface with a router gets the routing table 2120000000 plus its index, with a default route through that router.
-A packet from the interface's address uses this table if the main table would send it by a default route,
-or through another claimed interface that has a router. VPNs write a default route in parts, such as
-_0.0.0.0/1_. So a route up to the length /3, in IPv6 /7, counts as a default route for answers, while
-the pod's own traffic follows it. Packets to ClusterIPs keep using the main table. An
+A packet from the interface's address uses this table only if the main table has no route for it, or would send it by
+a default route of eth0, by the preferred route of another claimed interface, or to the network of another claimed
+interface that has a router. So a default route that the pod sets, to another gateway of the LAN or into a tunnel, keeps
+its effect. For these rules netclaim puts eth0 into the interface group 1852010359, unless it has a group already.
+Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
 to the node's other addresses and other pods through the node. In this table and in netclaim's other tables, the metric of a default
 route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
 
-These packets from the interface's address are answers:
+If the pod's default route leads through another interface, such as a tunnel, answers still use the table. VPNs write a
+default route in parts, such as _0.0.0.0/1_, so a route up to the length /3, in IPv6 /7, counts as one. These packets
+from the interface's address are answers:
 
-- UDP, if the flow's first packet has arrived on a claimed interface, until 180 seconds after its last packet. The pod
-  remembers 65535 such flows in each family.
-- TCP, if the pod has accepted the connection.
+- UDP, if the flow's first packet has arrived on a claimed interface, until it is idle for 180 seconds.
+- TCP, if the connection's SYN has arrived on a claimed interface, until it ends or the pod sends no data for five days.
+- Replies to ping.
 
-The nftables table _netclaim_ recognizes them. It sets the firewall mark 0x40000000 or 0x2e636f77 to have the kernel route a
-packet again, and removes the mark before the pod's own firewall sees the packet. For packets that have a mark of
-the pod, for other protocols than TCP, UDP and ping, and in a pod without that table, the source port decides: a packet is
-the pod's own if its port is from 32768 to 60999. Beside such a VPN, _rp\_filter: 1_ also drops the requests to a server
-on one of these ports, and the tunnel's replies to any other port.
+The nftables table _netclaim_ recognizes them. It sets the firewall mark 0x40000000 on an answer that is about to leave by
+another interface, has the kernel route it again, and removes the mark before the pod's own firewall sees the packet.
+All other packets follow the pod's routes. That includes packets with a mark of the pod, all packets in a pod without that
+table, and new flows while the pod remembers 65535 flows of a family. So a tunnel's data does not move to the LAN.
+Beside such a tunnel, _rp\_filter: 1_ drops the requests of clients behind the router.
 
 An address that the pod adds to the interface, such as a virtual address of keepalived, uses this table too. If the
 address is in the interface's subnet, that works at once. For any other address, and for the UDP answers of the next
@@ -1688,9 +1691,12 @@ paragraph, netclaim must first update the pod. It does so when the address appea
 seconds after the pod has got the interface. The claim's status does not list such an address.
 
 If a UDP server listens on all addresses, netclaim sets the source of its answer to the address to which the client
-sent its request. The nftables table _netclaim_ in the pod does that. A source that the server sets by IP\_PKTINFO is not
-changed. For each of up to 48 addresses, the pod remembers 65535 clients, until 60 seconds after their last packet.
-Answers to further clients get the source that the kernel chooses.
+sent its last request. The nftables table _netclaim_ in the pod does that. It leaves out the loopback, and the clients for
+which the kernel chooses the right address by the routes of netclaim and of the cluster's network. Routes that the pod adds
+do not change that choice of clients. A source that the server sets by IP\_PKTINFO is not
+changed, except if a client sends its first requests to two addresses at once from one port.
+For each of up to 48 addresses, the pod remembers 65535 clients, until 180 seconds after their last packet.
+Answers to further clients get the source that the kernel chooses, and *statctl diagnose* reports that.
 A pod without any default route, as under *netclaim-run*(1), needs _defaultRoute: Fallback_ for such answers
 to other subnets.
 A server that calls *connect*(2) on its wildcard socket, as iperf3 and nc do, cannot be corrected: the kernel binds

@@ -1,182 +1,120 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A VPN that adds 0.0.0.0/1 and 128.0.0.0/1 must get what the pod itself sends from a claimed link's address, but not
- * the answers to clients behind the link's router. Routing rules can only guess by the source port
- * (common/manager/routing/answer_plan.c). Where that guess is wrong, these rules mark the packet, and the kernel routes
- * it again. The next chain removes the mark, so neither the pod's firewall nor the node sees it. A packet that has a
- * mark of the pod is left alone.
+ * A tunnel that has the pod's default route gets all that the pod sends from a claimed link's address, except the
+ * answers to clients behind the link's router. These rules mark such an answer if it is about to leave by another link.
+ * The kernel then routes it again (common/manager/routing/answer_plan.c), and the next chain removes the mark. A packet
+ * that has a mark of the pod is left alone.
  *
- * Only packets to and from hosts outside the link's subnet are examined. Each family has four sets:
+ *	inbound   flows whose first packet has arrived on a claimed link
+ *	accepted  those of them that the pod has confirmed by a SYN-ACK
  *
- *	called     UDP flows whose first packet arrived on a claimed link: the pod answers them
- *	opened     UDP flows whose first packet the pod has sent, by any link: a reply does not make them `called`
- *	serving    TCP ports that have accepted a connection
- *	tunnelled  TCP flows whose packets arrive on another link, such as the tunnel
+ * Only a recorded flow is marked, so a lost entry or a full set never takes data out of a tunnel.
  *
- * A SYN and an echo request are never answers. No rule drops a packet, and without a VPN a mark changes no route.
+ * With tcp_fwmark_accept the socket could replace the second set. But it would also keep the mark that a transparent
+ * proxy gives a SYN, and that proxy's answers would never leave the pod.
  */
 #include "netnsd/answer_marks.h"
 
 #include <netinet/icmp6.h>
 #include <netinet/tcp.h>
-#include <string.h>
 
 #include "common/netdev/links/pod_marks.h"
-#include "common/netdev/netlink/nl.h"
 
-#define UDP_TIMEOUT_S 180 /* after the last packet in either direction */
-#define TCP_TIMEOUT_S                                                                          \
-	(5 * 24 * 3600) /* as long as connection tracking keeps an idle connection */
-/* The peer's next packet restores an entry, and closed connections must not fill the set. */
-#define TUNNELLED_TIMEOUT_S 600
-#define TCP_FLAGS           13 /* offset in the header */
-#define ICMP_ECHO           8  /* RFC 792 */
-#define ONE_PORT            1
-#define BOTH_PORTS          2
+#define TCP_FLAGS      13 /* offset in the header */
+#define ICMP_ECHOREPLY 0  /* RFC 792 */
 
-#define MARK   "mark-packets"
-#define UNMARK "remove-marks"
-#define LEFT   "record-opened"
+#define ARRIVING_OTHER "arriving-not-udp"
+#define LEAVING_OTHER  "leaving-not-udp"
+#define STRAY          "on-another-link"
+#define UNMARK         "remove-mark"
 
-struct family {
-	struct nft *nft;
-	bool is_v6;
-	const char *arriving, *leaving, *own, *answer; /* chains */
-	struct address_list addresses;
-	struct nft_set called, opened, serving, tunnelled;
-};
+#define FOR_EACH_FAMILY(f, r)                                                                  \
+	ARRAY_FOR_EACH (const struct answer_family, f, (r)->families, 2)                       \
+		if (*(f)->inbound.name)
 
-/* --- matching ----------------------------------------------------------------------------- */
-
-static void protocol_rule(const struct family *f, const char *chain, unsigned protocol)
+static void protocol_rule(
+	struct nft *nft, const char *chain, const struct answer_family *f, unsigned protocol)
 {
-	nft_rule(f->nft, chain);
-	nft_match_family(f->nft, f->is_v6);
-	nft_match_protocol(f->nft, protocol);
+	nft_rule(nft, chain);
+	nft_match_protocol(nft, protocol);
+	nft_match_family(nft, f->is_v6);
 }
 
-static void match_meta(
-	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, uint32_t value)
-{
-	nft_load_meta(nft, key);
-	nft_compare(nft, op, &value, sizeof(value));
-}
-
-static void match_flow(const struct family *f, enum nft_end peer, const struct nft_set *set)
-{
-	nft_load_flow(f->nft, f->is_v6, peer, BOTH_PORTS);
-	nft_in_set(f->nft, set);
-}
-
-static void match_tcp_flags(struct nft *nft, unsigned syn_and_ack)
+static void match_flags(struct nft *nft, unsigned mask, enum nft_cmp_ops op, unsigned value)
 {
 	nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, TCP_FLAGS, 1);
-	nft_mask(nft, &(const uint8_t){TH_SYN | TH_ACK}, 1);
-	nft_compare_number(nft, NFT_CMP_EQ, syn_and_ack, 1);
+	nft_mask(nft, &(const uint8_t){(uint8_t)mask}, 1);
+	nft_compare_number(nft, op, value, 1);
 }
 
-static void match_client_port(struct nft *nft)
+/* The flow stays loaded. */
+static void match_flow(struct nft *nft, const struct answer_family *f, enum nft_end peer,
+	const struct nft_set *set)
 {
-	nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 2);
-	nft_compare_number(nft, NFT_CMP_GTE, FIRST_CLIENT_PORT, 2);
-	nft_compare_number(nft, NFT_CMP_LTE, LAST_CLIENT_PORT, 2);
+	nft_load_flow(nft, f->is_v6, peer, FLOW_WHOLE);
+	nft_in_set(nft, set);
 }
 
-/* Compares the loaded address. */
-static void compare_subnet(struct nft *nft, enum nft_cmp_ops op, const struct ip_prefix *own)
+/* --- recording ---------------------------------------------------------------------------- */
+
+void answer_marks_forget_tunnelled(const struct answer_rules *r)
 {
-	const struct ip_prefix subnet = ip_prefix_subnet(own);
-	struct ip_prefix mask = *own;
-
-	memset(mask.bytes, 0xff, sizeof(mask.bytes));
-	mask = ip_prefix_subnet(&mask);
-	nft_mask(nft, mask.bytes, own->bits / 8);
-	nft_compare(nft, op, subnet.bytes, own->bits / 8);
+	FOR_EACH_FAMILY(f, r)
+	{
+		nft_rule(r->nft, ARRIVING);
+		nft_match_meta(r->nft, NFT_META_IIFGROUP, NFT_CMP_NEQ, LINK_GROUP_CLAIMED);
+		nft_match_family(r->nft, f->is_v6);
+		nft_load_flow(r->nft, f->is_v6, NFT_SOURCE, FLOW_WHOLE);
+		nft_forget(r->nft, &f->inbound);
+		nft_verdict(r->nft, NFT_CONTINUE, NULL);
+	}
 }
 
-/* From this address on there are only multicast, broadcast and link-local addresses. */
-static void compare_with_end_of_routed(const struct family *f, enum nft_cmp_ops op)
+/* If `sent` is full, the flow may be one that the pod has opened. The rule then ends at its attempt to add to that set. */
+void answer_marks_record(const struct answer_rules *r)
 {
-	const struct ip_prefix end = ip_prefix_from(f->is_v6 ? "fe80::" : "224.0.0.0");
-
-	nft_compare(f->nft, op, end.bytes, end.bits / 8);
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		if (!*a->link)
+			continue;
+		address_rule(r->nft, ARRIVING, 0, NFT_DESTINATION, NFT_CMP_EQ, a);
+		nft_match_meta(r->nft, NFT_META_IIFGROUP, NFT_CMP_EQ, LINK_GROUP_CLAIMED);
+		nft_load_flow(r->nft, a->family->is_v6, NFT_SOURCE, FLOW_WHOLE);
+		nft_not_in_set(r->nft, &a->family->inbound);
+		nft_remember(r->nft, &a->family->sent);
+		nft_forget(r->nft, &a->family->sent);
+		nft_remember(r->nft, &a->family->inbound);
+		nft_verdict(r->nft, NF_ACCEPT, NULL);
+	}
 }
 
-static void match_address(const struct family *f, enum nft_end end, const struct ip_prefix *own)
+/* A connection that ends keeps its entry for the set's short timeout. */
+static void record_end(struct nft *nft, const char *chain, const struct answer_family *f,
+	enum nft_end peer, unsigned flags)
 {
-	nft_match_family(f->nft, f->is_v6);
-	nft_load_address(f->nft, f->is_v6, end);
-	nft_compare(f->nft, NFT_CMP_EQ, own->bytes, own->bits / 8);
+	protocol_rule(nft, chain, f, IPPROTO_TCP);
+	match_flags(nft, flags, NFT_CMP_NEQ, 0);
+	match_flow(nft, f, peer, &f->accepted);
+	nft_remember(nft, &f->accepted);
+	nft_verdict(nft, NFT_CONTINUE, NULL);
 }
 
-/* The packet has the pod's address at this end, and a host outside its subnet at the other. */
-static void match_routed(const struct family *f, enum nft_end end, const struct ip_prefix *own)
+static void record_connections(struct nft *nft, const struct answer_family *f)
 {
-	match_address(f, end, own);
-	nft_load_address(f->nft, f->is_v6, end == NFT_SOURCE ? NFT_DESTINATION : NFT_SOURCE);
-	compare_with_end_of_routed(f, NFT_CMP_LT);
-	compare_subnet(f->nft, NFT_CMP_NEQ, own);
+	protocol_rule(nft, LEAVING_OTHER, f, IPPROTO_TCP);
+	match_flags(nft, TH_SYN, NFT_CMP_NEQ, 0);
+	nft_load_flow(nft, f->is_v6, NFT_DESTINATION, FLOW_WHOLE);
+	nft_forget(nft, &f->accepted); /* an earlier connection may have had these ports */
+	nft_in_set(nft, &f->inbound);
+	match_flags(nft, TH_ACK, NFT_CMP_NEQ, 0);
+	nft_load_flow(nft, f->is_v6, NFT_DESTINATION, FLOW_WHOLE);
+	nft_remember_for(nft, &f->accepted, ACCEPTED_TIMEOUT_S);
+	nft_verdict(nft, NFT_CONTINUE, NULL);
+
+	record_end(nft, LEAVING_OTHER, f, NFT_DESTINATION, TH_FIN | TH_RST);
+	record_end(nft, ARRIVING_OTHER, f, NFT_SOURCE, TH_RST);
 }
 
-/* --- chains ------------------------------------------------------------------------------- */
-
-static void record_arrivals(const struct family *f)
-{
-	protocol_rule(f, f->arriving, IPPROTO_UDP);
-	match_meta(f->nft, NFT_META_IIFGROUP, NFT_CMP_EQ, LINK_GROUP_CLAIMED);
-	nft_load_flow(f->nft, f->is_v6, NFT_SOURCE, BOTH_PORTS);
-	nft_not_in_set(f->nft, &f->opened);
-	nft_remember(f->nft, &f->called);
-	nft_verdict(f->nft, NFT_RETURN, NULL);
-
-	protocol_rule(f, f->arriving, IPPROTO_TCP);
-	match_meta(f->nft, NFT_META_IIFGROUP, NFT_CMP_NEQ, LINK_GROUP_CLAIMED);
-	nft_load_flow(f->nft, f->is_v6, NFT_SOURCE, BOTH_PORTS);
-	nft_remember(f->nft, &f->tunnelled);
-	nft_verdict(f->nft, NFT_RETURN, NULL);
-}
-
-static void sort_tcp(const struct family *f)
-{
-	protocol_rule(f, f->leaving, IPPROTO_TCP);
-	match_tcp_flags(f->nft, TH_SYN);
-	nft_verdict(f->nft, NFT_GOTO, f->own);
-
-	protocol_rule(f, f->leaving, IPPROTO_TCP);
-	match_flow(f, NFT_DESTINATION, &f->tunnelled);
-	nft_remember(f->nft, &f->tunnelled);
-	nft_verdict(f->nft, NFT_GOTO, f->own);
-
-	protocol_rule(f, f->leaving, IPPROTO_TCP);
-	match_tcp_flags(f->nft, TH_SYN | TH_ACK);
-	match_client_port(f->nft);
-	nft_load_flow(f->nft, f->is_v6, NFT_SOURCE, ONE_PORT);
-	nft_remember(f->nft, &f->serving);
-	nft_verdict(f->nft, NFT_GOTO, f->answer);
-
-	protocol_rule(f, f->leaving, IPPROTO_TCP);
-	match_meta(f->nft, NFT_META_OIFGROUP, NFT_CMP_NEQ, LINK_GROUP_CLAIMED);
-	nft_load_flow(f->nft, f->is_v6, NFT_SOURCE, ONE_PORT);
-	nft_in_set(f->nft, &f->serving);
-	nft_remember(f->nft, &f->serving);
-	nft_verdict(f->nft, NFT_GOTO, f->answer);
-}
-
-static void sort_datagrams(const struct family *f)
-{
-	protocol_rule(f, f->leaving, IPPROTO_UDP);
-	match_flow(f, NFT_DESTINATION, &f->called);
-	nft_remember(f->nft, &f->called);
-	nft_verdict(f->nft, NFT_GOTO, f->answer);
-
-	protocol_rule(f, f->leaving, IPPROTO_UDP);
-	nft_verdict(f->nft, NFT_GOTO, f->own);
-
-	protocol_rule(f, f->leaving, f->is_v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
-	nft_load_payload(f->nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
-	nft_compare_number(f->nft, NFT_CMP_EQ, f->is_v6 ? ICMP6_ECHO_REQUEST : ICMP_ECHO, 1);
-	nft_verdict(f->nft, NFT_GOTO, f->own);
-}
+/* --- marking ------------------------------------------------------------------------------ */
 
 static void end_with_mark(struct nft *nft, uint32_t mark)
 {
@@ -184,156 +122,81 @@ static void end_with_mark(struct nft *nft, uint32_t mark)
 	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
-/* Only a packet on its way to a router is marked. A program may have sent any other packet to this link by IP_PKTINFO.
- * A mark makes the kernel route the packet again without that choice, so the packet would lose its link. */
-static void mark_own(const struct family *f)
+/* Only data renews a connection's entry, because an acknowledgement also follows its end. */
+static void mark_answers(struct nft *nft, const struct answer_family *f)
 {
-	nft_rule(f->nft, f->own);
-	match_meta(f->nft, NFT_META_OIFGROUP, NFT_CMP_NEQ, LINK_GROUP_CLAIMED);
-	nft_verdict(f->nft, NF_ACCEPT, NULL);
-	for (int is_tcp = 0; is_tcp < 2; is_tcp++) {
-		protocol_rule(f, f->own, is_tcp ? IPPROTO_TCP : IPPROTO_UDP);
-		match_client_port(f->nft);
-		nft_verdict(f->nft, NF_ACCEPT, NULL);
+	protocol_rule(nft, STRAY, f, IPPROTO_UDP);
+	match_flow(nft, f, NFT_DESTINATION, &f->inbound);
+	nft_remember(nft, &f->inbound);
+	end_with_mark(nft, MARK_ANSWER);
+
+	protocol_rule(nft, STRAY, f, IPPROTO_TCP);
+	match_flow(nft, f, NFT_DESTINATION, &f->accepted);
+	nft_set_mark(nft, MARK_ANSWER);
+	match_flags(nft, TH_PUSH | TH_FIN, NFT_CMP_EQ, TH_PUSH);
+	nft_load_flow(nft, f->is_v6, NFT_DESTINATION, FLOW_WHOLE);
+	nft_remember_for(nft, &f->accepted, ACCEPTED_TIMEOUT_S);
+	nft_verdict(nft, NF_ACCEPT, NULL);
+
+	protocol_rule(nft, STRAY, f, f->is_v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+	nft_load_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1);
+	nft_compare_number(nft, NFT_CMP_EQ, f->is_v6 ? ICMP6_ECHO_REPLY : ICMP_ECHOREPLY, 1);
+	end_with_mark(nft, MARK_ANSWER);
+}
+
+static void steer(struct nft *nft, const struct pod_address *a)
+{
+	address_rule(nft, STEER, 0, NFT_SOURCE, NFT_CMP_EQ, a);
+	nft_match_link(nft, NFT_META_OIFNAME, NFT_CMP_NEQ, a->link);
+	nft_match_meta(nft, NFT_META_MARK, NFT_CMP_EQ, 0);
+	nft_verdict(nft, NFT_GOTO, STRAY);
+}
+
+/* --- chains ------------------------------------------------------------------------------- */
+
+static void divert_other_protocols(
+	struct nft *nft, const char *from, int verdict, const char *to)
+{
+	nft_add_chain(nft, to);
+	nft_rule(nft, from);
+	nft_load_meta(nft, NFT_META_L4PROTO);
+	nft_compare_number(nft, NFT_CMP_NEQ, IPPROTO_UDP, 1);
+	nft_verdict(nft, verdict, to);
+}
+
+void answer_marks_begin(struct answer_rules *r, int priority)
+{
+	struct nft *nft = r->nft;
+
+	nft_add_chain(nft, STEER);
+	nft_add_chain(nft, STRAY);
+	divert_other_protocols(nft, ARRIVING, NFT_JUMP, ARRIVING_OTHER);
+	divert_other_protocols(nft, LEAVING, NFT_GOTO, LEAVING_OTHER);
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		struct answer_family *f = &r->families[a->family->is_v6];
+
+		if (!*a->link)
+			continue;
+		steer(nft, a);
+		if (*f->inbound.name)
+			continue;
+		f->inbound = family_set_add(nft, f, "inbound");
+		f->accepted = family_set_add(nft, f, "accepted");
+		record_connections(nft, f);
+		mark_answers(nft, f);
 	}
-	LIST_FOR_EACH (const struct link_address, a, &f->addresses) {
-		nft_rule(f->nft, f->own);
-		match_address(f, NFT_SOURCE, &a->local);
-		if (a->local.length < a->local.bits) {
-			nft_load_next_hop(f->nft, f->is_v6);
-			compare_subnet(f->nft, NFT_CMP_EQ, &a->local);
-		}
-		end_with_mark(f->nft, MARK_OWN);
-	}
-	if (!f->is_v6)
-		return;
-	nft_rule(f->nft, f->own);
-	nft_load_next_hop(f->nft, true);
-	compare_with_end_of_routed(f, NFT_CMP_GTE);
-	end_with_mark(f->nft, MARK_OWN);
-}
+	nft_rule(nft, LEAVING_OTHER);
+	nft_verdict(nft, NFT_GOTO, STEER);
 
-/* Answers from every port are marked, because a wildcard socket gets its route before its packet has a source. */
-static void mark_answers(const struct family *f)
-{
-	nft_rule(f->nft, f->answer);
-	match_meta(f->nft, NFT_META_OIFGROUP, NFT_CMP_NEQ, LINK_GROUP_CLAIMED);
-	end_with_mark(f->nft, MARK_ANSWER);
-}
+	nft_rule(nft, ARRIVING_OTHER);
+	nft_match_protocol(nft, IPPROTO_TCP);
+	match_flags(nft, TH_SYN | TH_ACK, NFT_CMP_EQ, TH_SYN);
+	nft_verdict(nft, NFT_RETURN, NULL);
+	nft_rule(nft, ARRIVING_OTHER);
+	nft_verdict(nft, NF_ACCEPT, NULL);
 
-static void add_address(const struct family *f, const char *input, const struct ip_prefix *own)
-{
-	nft_rule(f->nft, input);
-	match_routed(f, NFT_DESTINATION, own);
-	nft_verdict(f->nft, NFT_JUMP, f->arriving);
-
-	nft_rule(f->nft, MARK);
-	match_routed(f, NFT_SOURCE, own);
-	match_meta(f->nft, NFT_META_MARK, NFT_CMP_EQ, 0);
-	nft_verdict(f->nft, NFT_GOTO, f->leaving);
-
-	nft_rule(f->nft, LEFT);
-	nft_match_protocol(f->nft, IPPROTO_UDP);
-	match_routed(f, NFT_SOURCE, own);
-	nft_load_flow(f->nft, f->is_v6, NFT_DESTINATION, BOTH_PORTS);
-	nft_not_in_set(f->nft, &f->called);
-	nft_remember(f->nft, &f->opened);
-	nft_verdict(f->nft, NF_ACCEPT, NULL);
-}
-
-static void add_family(struct family *f, const char *input)
-{
-	const char *const chains[] = {f->arriving, f->leaving, f->own, f->answer};
-
-	if (f->addresses.n == 0)
-		return;
-	for (size_t i = 0; i < ARRAY_SIZE(chains); i++)
-		nft_add_chain(f->nft, chains[i]);
-	f->called = nft_add_flow_set(f->nft, f->is_v6, BOTH_PORTS, UDP_TIMEOUT_S);
-	f->opened = nft_add_flow_set(f->nft, f->is_v6, BOTH_PORTS, UDP_TIMEOUT_S);
-	f->serving = nft_add_flow_set(f->nft, f->is_v6, ONE_PORT, TCP_TIMEOUT_S);
-	f->tunnelled = nft_add_flow_set(f->nft, f->is_v6, BOTH_PORTS, TUNNELLED_TIMEOUT_S);
-	record_arrivals(f);
-	sort_tcp(f);
-	sort_datagrams(f);
-	mark_own(f);
-	mark_answers(f);
-	LIST_FOR_EACH (const struct link_address, a, &f->addresses)
-		add_address(f, input, &a->local);
-}
-
-static void add_hooks(struct nft *nft, int after_priority)
-{
-	static const uint32_t marks[] = {MARK_OWN, MARK_ANSWER};
-
-	nft_add_route_hook(nft, MARK, after_priority + 1);
-	nft_add_hook(nft, UNMARK, NF_INET_LOCAL_OUT, after_priority + 2, NULL);
-	nft_add_hook(nft, LEFT, NF_INET_POST_ROUTING, 0, NULL);
-	for (size_t i = 0; i < ARRAY_SIZE(marks); i++) {
-		nft_rule(nft, UNMARK);
-		match_meta(nft, NFT_META_MARK, NFT_CMP_EQ, marks[i]);
-		end_with_mark(nft, 0);
-	}
-}
-
-/* --- the pod's addresses ------------------------------------------------------------------ */
-
-static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
-{
-	return link->numbers[LINK_GROUP] == LINK_GROUP_CLAIMED;
-}
-
-/* Reads the subnets of the wanted addresses from the claimed links, because the request has only the addresses. */
-static int read_addresses(
-	const struct strlist *wanted, struct family families[static 2], struct err *err)
-{
-	cleanup_link_list struct link_list links = {0};
-	cleanup_nl struct nl nl = {0};
-
-	if (nl_init(&nl, -1, err) < 0 ||
-		nl_link_find_all(&nl, is_claimed, NULL, &links, err) < 0)
-		return -1;
-	LIST_FOR_EACH (const struct link_info, link, &links) {
-		cleanup_address_list struct address_list present = {0};
-
-		if (nl_address_list_all(&nl, link->ifindex, &present, err) < 0)
-			return -1;
-		LIST_FOR_EACH (const struct link_address, a, &present)
-			if (strlist_has(wanted, ip_address_text(&a->local).s))
-				LIST_ADD(&families[ip_prefix_is_v6(&a->local)].addresses, *a);
-	}
-	return 0;
-}
-
-/* The rules must not depend on the order in which the links were made. */
-static int compare_addresses(const void *a, const void *b)
-{
-	const struct link_address *x = a, *y = b;
-
-	return memcmp(x->local.bytes, y->local.bytes, sizeof(x->local.bytes));
-}
-
-int answer_marks_add(struct nft *nft, const struct strlist *addresses, const char *input,
-	int after_priority, struct err *err)
-{
-	struct family families[] = {
-		{nft, false, "arriving-ipv4", "leaving-ipv4", "own-ipv4",
-			.answer = "answer-ipv4"},
-		{nft, true, "arriving-ipv6", "leaving-ipv6", "own-ipv6",
-			.answer = "answer-ipv6"},
-	};
-	const int rc = read_addresses(addresses, families, err);
-
-	ARRAY_FOR_EACH (struct family, f, families, ARRAY_SIZE(families))
-		if (f->addresses.n > 1)
-			qsort(f->addresses.v, f->addresses.n, sizeof(*f->addresses.v),
-				compare_addresses);
-	if (rc == 0 && families[0].addresses.n + families[1].addresses.n > 0) {
-		add_hooks(nft, after_priority);
-		add_family(&families[0], input);
-		add_family(&families[1], input);
-	}
-	address_list_fini(&families[0].addresses);
-	address_list_fini(&families[1].addresses);
-	return rc;
+	nft_add_hook(nft, UNMARK, NF_INET_LOCAL_OUT, priority + 1, NULL);
+	nft_rule(nft, UNMARK);
+	nft_match_meta(nft, NFT_META_MARK, NFT_CMP_EQ, MARK_ANSWER);
+	end_with_mark(nft, 0);
 }

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* A part of answer_table.c's table: the rules that tell a pod's answers from its own traffic. */
+/* A part of answer_table.c's table: the rules that keep answers out of a tunnel. */
 
-#include <netinet/in.h> /* before the headers of the kernel */
+#include "netnsd/answer_rules.h"
 
-#include "netnsd/nft.h"
-
-/* Adds the rules for those of the addresses that a claimed link has. input names a base chain of the hook input. The
- * rules for output run just after the priority of the chain that corrects sources. */
-int answer_marks_add(struct nft *nft, const struct strlist *addresses, const char *input,
-	int after_priority, struct err *err);
+/* Adds the sets and the chain STEER, and begins both base chains. After these rules the base chains see only UDP, and
+ * the input also the first packet of a TCP connection. `priority` is that of the chain LEAVING. */
+void answer_marks_begin(struct answer_rules *r, int priority);
+/* For the first packets that arrive, and the UDP packets of flows that the pod has not sent. */
+void answer_marks_record(const struct answer_rules *r);
+/* For all packets that get so far in the chain ARRIVING. */
+void answer_marks_forget_tunnelled(const struct answer_rules *r);

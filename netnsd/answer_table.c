@@ -4,80 +4,64 @@
  * kernel takes the address of the link that leads to the client, and a client that has called another
  * address discards the answer.
  *
- * A flow is the client's address and port, and the server's port. Each address of the pod has two sets of flows:
+ * Packets on the loopback, and those of an address's direct peers (common/manager/routing/direct_peers.h), need no help
+ * and get no entry. For the others there are these sets of flows:
  *
- *	called  a request of the flow had the address as its destination
- *	sent    an answer of the flow had the address as its source, before any correction
+ *	called  for each address: the flow's last request had it as its destination
+ *	sent    the pod has sent the flow from this address by itself, as a client or by IP_PKTINFO
  *
- * An answer gets the address in whose `called` its flow is, unless the flow is also in that address's `sent`. Then
- * the server can send from the address without help, as by IP_PKTINFO, and has chosen another one on purpose. If a
- * flow calls another address after it has had an answer, it leaves the earlier `called`.
+ * A request of a flow in `sent` is not recorded. The answer of a wildcard socket gets the address in whose `called`
+ * its flow is, and the kernel routes it again by the rules for that source. To recognize such a socket, the kernel
+ * needs CONFIG_NFT_SOCKET. Without that option, the first answer of a bound socket puts its flow into `sent`.
  *
- * The kernel then routes the answer again, by the rules for its new source (common/manager/routing/answer_plan.c).
- * The packets of sockets that are bound to an address are neither recorded nor changed. To recognize them,
- * the kernel needs CONFIG_NFT_SOCKET. Without that option the rules see all UDP packets. The answers of a bound
- * socket then put its flow into `sent`, so that their source is not corrected.
- *
- * Connection tracking is not used: it would slow TCP down, and drops packets when its table is full. No
+ * Connection tracking is not used: it would slow all packets down, and drops some when its table is full. No
  * rule here drops a packet. If a set is full, a new client gets the source that the kernel has chosen.
  */
 #include <linux/if_packet.h>
 #include <netinet/in.h>
 
+#include "common/netdev/links/pod_marks.h"
+#include "common/netdev/netlink/nl.h"
+#include "common/wire/direct_spans.h"
 #include "netnsd/answer_marks.h"
-#include "netnsd/nft.h"
+#include "netnsd/answer_takeover.h"
 #include "netnsd/tables.h"
 
-#define CLIENT_TIMEOUT_S 60 /* after the last packet in either direction */
-#define BOTH_PORTS       2
 /* Priorities: linux/netfilter_ipv4.h. Connection tracking must see the new source, if a filter uses it. */
 #define AFTER_FILTERS    200
 #define BEFORE_CONNTRACK (-350)
 
-#define REQUESTS "requests"
-#define FORGET   "forget-other-calls"
-#define ANSWERS  "answers"
-#define CORRECT  ANSWER_TABLE_CHAIN
+#define CORRECTED ANSWER_TABLE_CHAIN
 
-struct pod_address {
-	struct ip_prefix ip;
-	bool is_v6;
-	struct nft_set called, sent;
-};
+enum sockets { WILDCARD_SOCKETS, ALL_SOCKETS };
 
-static void udp_rule(struct nft *nft, const char *chain, const struct pod_address *a)
+static void accept_loopback(struct nft *nft, const char *chain, enum nft_meta_keys link)
 {
 	nft_rule(nft, chain);
-	nft_match_family(nft, a->is_v6);
-	nft_match_protocol(nft, IPPROTO_UDP);
+	nft_match_meta(nft, link, NFT_CMP_EQ, LOOPBACK_INDEX);
+	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
-/* Begins a rule for packets that have, or do not have, the address at the pod's end. Loads their flow. */
-static void flow_rule(struct nft *nft, const char *chain, enum nft_end end, enum nft_cmp_ops op,
-	const struct pod_address *a)
+/* Most packets end at this rule. A direct peer may have called another address before. */
+static void accept_direct(
+	const struct answer_rules *r, struct pod_address *a, enum nft_end peer)
 {
-	udp_rule(nft, chain, a);
-	nft_load_address(nft, a->is_v6, end);
-	nft_compare(nft, op, a->ip.bytes, a->ip.bits / 8);
-	nft_load_flow(
-		nft, a->is_v6, end == NFT_SOURCE ? NFT_DESTINATION : NFT_SOURCE, BOTH_PORTS);
+	const bool arrives = peer == NFT_SOURCE;
+
+	if (a->direct.keys.n == 0)
+		return;
+	address_rule(r->nft, arrives ? ARRIVING : LEAVING, 0,
+		arrives ? NFT_DESTINATION : NFT_SOURCE, NFT_CMP_EQ, a);
+	nft_load_address(r->nft, a->family->is_v6, peer);
+	nft_in_spans(r->nft, &a->direct);
+	nft_load_flow(r->nft, a->family->is_v6, peer, FLOW_BOTH_PORTS);
+	LIST_FOR_EACH (const struct pod_address, other, &r->addresses)
+		if (other != a && other->family == a->family)
+			(arrives ? nft_forget : nft_not_in_set)(r->nft, &other->called);
+	nft_verdict(r->nft, NF_ACCEPT, NULL);
 }
 
-static void record_requests(struct nft *nft, const struct pod_address *a)
-{
-	flow_rule(nft, REQUESTS, NFT_DESTINATION, NFT_CMP_EQ, a);
-	nft_remember(nft, &a->called);
-	nft_verdict(nft, NFT_CONTINUE, NULL);
-
-	udp_rule(nft, REQUESTS, a);
-	nft_load_flow(nft, a->is_v6, NFT_SOURCE, BOTH_PORTS);
-	nft_in_set(nft, &a->sent);
-	nft_verdict(nft, NFT_JUMP, FORGET);
-
-	flow_rule(nft, FORGET, NFT_DESTINATION, NFT_CMP_NEQ, a);
-	nft_forget(nft, &a->called);
-	nft_verdict(nft, NFT_CONTINUE, NULL);
-}
+/* --- requests ----------------------------------------------------------------------------- */
 
 /* A multicast or broadcast on the link counts as a call to the address. A link-local client needs no help. */
 static void record_group_requests(
@@ -85,129 +69,222 @@ static void record_group_requests(
 {
 	const struct ip_prefix link_local = ip_prefix_from("fe80::");
 
-	udp_rule(nft, REQUESTS, a);
+	nft_rule(nft, ARRIVING);
+	nft_match_family(nft, a->family->is_v6);
+	nft_match_protocol(nft, IPPROTO_UDP);
 	nft_match_link(nft, NFT_META_IIFNAME, NFT_CMP_EQ, link);
 	nft_load_meta(nft, NFT_META_PKTTYPE);
 	nft_compare_number(nft, NFT_CMP_NEQ, PACKET_HOST, 1);
-	if (a->is_v6) {
+	if (a->family->is_v6) {
 		nft_load_address(nft, true, NFT_SOURCE);
 		nft_compare(nft, NFT_CMP_LT, link_local.bytes, sizeof(link_local.bytes));
 	}
-	nft_load_flow(nft, a->is_v6, NFT_SOURCE, BOTH_PORTS);
+	nft_load_flow(nft, a->family->is_v6, NFT_SOURCE, FLOW_BOTH_PORTS);
 	nft_remember(nft, &a->called);
-	nft_verdict(nft, NF_ACCEPT, NULL);
-}
-
-/* The kernel chooses the source for a flow that calls any other address, such as that of a tunnel. */
-static void forget_for_other_addresses(
-	struct nft *nft, const struct strlist *addresses, bool is_v6)
-{
-	nft_rule(nft, REQUESTS);
-	nft_match_family(nft, is_v6);
-	for (size_t i = 0; i < addresses->n; i++) {
-		const struct ip_prefix ip = ip_prefix_from(addresses->v[i]);
-
-		if (ip_prefix_is_v6(&ip) != is_v6)
-			continue;
-		nft_load_address(nft, is_v6, NFT_DESTINATION);
-		nft_compare(nft, NFT_CMP_NEQ, ip.bytes, ip.bits / 8);
-	}
-	nft_verdict(nft, NFT_GOTO, FORGET);
-}
-
-/* The flow has called the address, and the server has not sent from it. */
-static void match_unanswered(struct nft *nft, const struct pod_address *a)
-{
-	nft_in_set(nft, &a->called);
-	nft_not_in_set(nft, &a->sent);
-}
-
-/* The first answer from a called address stays as it is, also if the flow has called another address since. */
-static void record_answers(struct nft *nft, const struct pod_address *a)
-{
-	flow_rule(nft, ANSWERS, NFT_SOURCE, NFT_CMP_EQ, a);
-	match_unanswered(nft, a);
-	nft_remember(nft, &a->sent);
-	nft_verdict(nft, NF_ACCEPT, NULL);
-
-	flow_rule(nft, ANSWERS, NFT_SOURCE, NFT_CMP_EQ, a);
-	nft_remember(nft, &a->sent);
 	nft_verdict(nft, NFT_CONTINUE, NULL);
 }
 
-static void correct_answers(struct nft *nft, const struct pod_address *a)
+static void record_requests(
+	const struct answer_rules *r, const struct strmap *group_links, enum sockets sockets)
 {
-	flow_rule(nft, CORRECT, NFT_SOURCE, NFT_CMP_NEQ, a);
-	match_unanswered(nft, a);
-	nft_remember(nft, &a->called);
-	nft_set_source(nft, &a->ip);
-	nft_verdict(nft, NF_ACCEPT, NULL);
-}
+	struct nft *nft = r->nft;
 
-enum sockets { WILDCARD_SOCKETS, ALL_SOCKETS };
-
-static void divert_udp(
-	struct nft *nft, enum sockets sockets, const char *base_chain, const char *to)
-{
-	nft_add_chain(nft, to);
-	nft_rule(nft, base_chain);
-	nft_match_protocol(nft, IPPROTO_UDP);
-	if (sockets == WILDCARD_SOCKETS)
-		nft_match_wildcard_socket(nft);
-	nft_verdict(nft, NFT_GOTO, to);
-}
-
-static int add_answer_table(struct nft *nft, const struct udp_answers *request,
-	enum sockets sockets, struct err *err)
-{
-	const struct strlist *addresses = &request->addresses;
-
-	nft_add_table(nft);
-	nft_add_hook(nft, "input", NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
-	if (answer_marks_add(nft, addresses, "input", BEFORE_CONNTRACK, err) < 0)
-		return -1;
-	divert_udp(nft, sockets, "input", REQUESTS);
-	nft_add_route_hook(nft, "output", BEFORE_CONNTRACK);
-	divert_udp(nft, sockets, "output", ANSWERS);
-	nft_add_chain(nft, FORGET);
-	nft_add_chain(nft, CORRECT);
-	for (size_t i = 0; i < addresses->n; i++) {
-		const char *link = strmap_get(&request->links, addresses->v[i]);
-		struct pod_address a = {.ip = ip_prefix_from(addresses->v[i])};
-
-		a.is_v6 = ip_prefix_is_v6(&a.ip);
-		a.called = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
-		a.sent = nft_add_flow_set(nft, a.is_v6, BOTH_PORTS, CLIENT_TIMEOUT_S);
-		record_requests(nft, &a);
-		if (link)
-			record_group_requests(nft, &a, link);
-		record_answers(nft, &a);
-		correct_answers(nft, &a);
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		address_rule(nft, ARRIVING, IPPROTO_UDP, NFT_DESTINATION, NFT_CMP_NEQ, a);
+		nft_load_flow(nft, a->family->is_v6, NFT_SOURCE, FLOW_BOTH_PORTS);
+		nft_forget(nft, &a->called);
+		nft_verdict(nft, NFT_CONTINUE, NULL);
 	}
-	forget_for_other_addresses(nft, addresses, false);
-	forget_for_other_addresses(nft, addresses, true);
-	nft_rule(nft, ANSWERS);
-	nft_verdict(nft, NFT_GOTO, CORRECT);
+	answer_marks_forget_tunnelled(r);
+	ARRAY_FOR_EACH (const struct answer_family, f, r->families, 2) {
+		if (!*f->sent.name)
+			continue;
+		nft_rule(nft, ARRIVING);
+		nft_match_family(nft, f->is_v6);
+		nft_load_flow(nft, f->is_v6, NFT_SOURCE, FLOW_WHOLE);
+		nft_in_set(nft, &f->sent);
+		nft_verdict(nft, NF_ACCEPT, NULL);
+	}
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		const char *link = strmap_get(group_links, ip_address_text(&a->ip).s);
+
+		if (link)
+			record_group_requests(nft, a, link);
+		address_rule(nft, ARRIVING, IPPROTO_UDP, NFT_DESTINATION, NFT_CMP_EQ, a);
+		if (sockets == WILDCARD_SOCKETS)
+			nft_match_wildcard_socket(nft);
+		nft_load_flow(nft, a->family->is_v6, NFT_SOURCE, FLOW_BOTH_PORTS);
+		nft_remember(nft, &a->called);
+		nft_verdict(nft, NFT_CONTINUE, NULL);
+	}
+	answer_marks_record(r);
+}
+
+/* --- answers ------------------------------------------------------------------------------ */
+
+static void correct_answers(const struct answer_rules *r, enum sockets sockets)
+{
+	struct nft *nft = r->nft;
+
+	/* the routing rules need no mark to take an answer away from eth0 */
+	nft_add_chain(nft, CORRECTED);
+	nft_rule(nft, CORRECTED);
+	nft_match_meta(nft, NFT_META_OIFGROUP, NFT_CMP_NEQ, LINK_GROUP_ETH0);
+	nft_verdict(nft, NFT_GOTO, STEER);
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		address_rule(nft, LEAVING, IPPROTO_UDP, NFT_SOURCE, NFT_CMP_NEQ, a);
+		if (sockets == WILDCARD_SOCKETS)
+			nft_match_wildcard_socket(nft);
+		nft_load_flow(nft, a->family->is_v6, NFT_DESTINATION, FLOW_BOTH_PORTS);
+		nft_in_set(nft, &a->called);
+		nft_remember(nft, &a->called);
+		nft_set_source(nft, &a->ip);
+		nft_verdict(nft, NFT_GOTO, CORRECTED);
+	}
+	LIST_FOR_EACH (const struct pod_address, a, &r->addresses) {
+		address_rule(nft, LEAVING, 0, NFT_SOURCE, NFT_CMP_EQ, a);
+		nft_load_flow(nft, a->family->is_v6, NFT_DESTINATION, FLOW_WHOLE);
+		nft_remember(nft, &a->family->sent);
+		nft_verdict(nft, NFT_CONTINUE, NULL);
+	}
+	nft_rule(nft, LEAVING);
+	nft_verdict(nft, NFT_GOTO, STEER);
+}
+
+/* --- the table ---------------------------------------------------------------------------- */
+
+/* A set keeps its flows over an update, so its name has the address. nft(8) reads no colon in a name. */
+char *answer_set_name(const char *address)
+{
+	const struct ip_prefix ip = ip_prefix_from(address);
+	char *name = xasprintf("called-%s", ip_address_text(&ip).s);
+
+	for (char *colon = strchr(name, ':'); colon; colon = strchr(colon, ':'))
+		*colon = '.';
+	return name;
+}
+
+static void add_sets(struct answer_rules *r, struct pod_address *a)
+{
+	struct answer_family *f = &r->families[a->family->is_v6];
+	cleanup_free char *name = answer_set_name(ip_address_text(&a->ip).s);
+
+	a->called = nft_add_flow_set(r->nft, name, f->is_v6, FLOW_BOTH_PORTS, FLOW_TIMEOUT_S);
+	if (!*f->sent.name)
+		f->sent = family_set_add(r->nft, f, "sent");
+}
+
+static void add_rules(struct answer_rules *r, const struct strmap *links, enum sockets sockets)
+{
+	r->families[0] = (struct answer_family){.is_v6 = false};
+	r->families[1] = (struct answer_family){.is_v6 = true};
+	nft_add_table(r->nft);
+	nft_add_hook(r->nft, ARRIVING, NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
+	nft_add_route_hook(r->nft, LEAVING, BEFORE_CONNTRACK);
+	accept_loopback(r->nft, ARRIVING, NFT_META_IIF);
+	accept_loopback(r->nft, LEAVING, NFT_META_OIF);
+	LIST_FOR_EACH (struct pod_address, a, &r->addresses)
+		add_sets(r, a);
+	answer_marks_begin(r, BEFORE_CONNTRACK);
+	for (int is_claimed = 1; is_claimed >= 0; is_claimed--)
+		LIST_FOR_EACH (struct pod_address, a, &r->addresses)
+			if ((*a->link != '\0') == is_claimed) {
+				accept_direct(r, a, NFT_SOURCE);
+				accept_direct(r, a, NFT_DESTINATION);
+			}
+	record_requests(r, links, sockets);
+	correct_answers(r, sockets);
+}
+
+static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link->numbers[LINK_GROUP] == LINK_GROUP_CLAIMED;
+}
+
+static int find_links(const struct answer_rules *r, struct err *err)
+{
+	cleanup_link_list struct link_list links = {0};
+	cleanup_nl struct nl nl = {0};
+
+	if (nl_init(&nl, -1, err) < 0 ||
+		nl_link_find_all(&nl, is_claimed, NULL, &links, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_info, link, &links) {
+		cleanup_address_list struct address_list present = {0};
+
+		if (nl_address_list_all(&nl, link->ifindex, &present, err) < 0)
+			return -1;
+		LIST_FOR_EACH (const struct link_address, there, &present)
+			LIST_FOR_EACH (struct pod_address, a, &r->addresses)
+				if (ip_address_equal(&a->ip, &there->local))
+					memcpy(a->link, link->name, sizeof(a->link));
+	}
 	return 0;
 }
 
-static int commit_answer_table(struct nft *nft, const struct udp_answers *request,
-	enum sockets sockets, struct err *err)
+/* If eth0 has the only address of a family, the kernel cannot choose a wrong one. */
+static void drop_lone_address(struct answer_rules *r)
 {
-	if (request->addresses.n > 0 && add_answer_table(nft, request, sockets, err) < 0)
+	LIST_FOR_EACH (struct pod_address, a, &r->addresses) {
+		size_t n_alike = 0;
+
+		LIST_FOR_EACH (const struct pod_address, other, &r->addresses)
+			n_alike += other->family == a->family;
+		if (*a->link || n_alike > 1 || r->addresses.n == 1)
+			continue;
+		ip_set_fini(&a->direct.keys);
+		*a = r->addresses.v[--r->addresses.n];
+		return;
+	}
+}
+
+/* Tries to keep the sets of the present table, and to do without CONFIG_NFT_SOCKET, before it gives up either. */
+static int commit_table(struct answer_rules *r, const struct strmap *links, struct err *err)
+{
+	const int exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
+	const bool is_earlier = exists > 0 && (nft_has_chain(r->nft, "correct-answers") ||
+						      nft_has_chain(r->nft, "correct-source"));
+
+	if (exists < 0 || find_links(r, err) < 0)
 		return -1;
-	return nft_commit(nft, "CONFIG_NF_TABLES_INET", err);
+	drop_lone_address(r);
+	for (int attempt = 0; attempt < 4; attempt++) {
+		const bool keeps_sets = attempt < 2 && r->addresses.n > 0;
+
+		if ((keeps_sets ? nft_begin_update(r->nft, NFPROTO_INET, CORRECTED, err)
+				: nft_begin(r->nft, NFPROTO_INET, NULL, err)) < 0)
+			return -1;
+		if (r->addresses.n > 0)
+			add_rules(r, links, attempt % 2 ? ALL_SOCKETS : WILDCARD_SOCKETS);
+		if (keeps_sets && is_earlier)
+			answer_takeover_add(r);
+		if (nft_commit(r->nft, "CONFIG_NF_TABLES_INET", err) == 0)
+			return 0;
+	}
+	return -1;
 }
 
 int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
 {
+	const struct udp_answers *wanted = request;
 	struct nft nft;
+	struct answer_rules r = {.nft = &nft};
+	int rc;
 
-	if (nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
-		return -1;
-	if (commit_answer_table(&nft, request, WILDCARD_SOCKETS, err) == 0)
-		return 0;
-	if (err->kind != ERR_INVALID || nft_begin(&nft, NFPROTO_INET, NULL, err) < 0)
-		return -1;
-	return commit_answer_table(&nft, request, ALL_SOCKETS, err);
+	for (size_t i = 0; i < wanted->addresses.n; i++) {
+		const struct ip_prefix ip = ip_prefix_from(wanted->addresses.v[i]);
+		const bool is_v6 = ip_prefix_is_v6(&ip);
+		cleanup_ip_set struct ip_set direct =
+			udp_answers_direct(wanted, wanted->addresses.v[i]);
+
+		LIST_ADD(&r.addresses, (struct pod_address){.ip = ip,
+					       .family = &r.families[is_v6],
+					       .direct = {is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4,
+						       ip_set_of_family(&direct, is_v6)}});
+	}
+	rc = commit_table(&r, &wanted->links, err);
+	LIST_FOR_EACH (struct pod_address, a, &r.addresses)
+		ip_set_fini(&a->direct.keys);
+	free(r.addresses.v);
+	return rc;
 }

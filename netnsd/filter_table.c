@@ -134,7 +134,7 @@ static void match_transport(const struct chains *c, enum transport transport, bo
 	nft_match_protocol(c->nft, protocols[transport]);
 	if (transport != TRANSPORT_DISCOVERY)
 		return;
-	nft_load_flow(c->nft, is_v6, NFT_DESTINATION, 1);
+	nft_load_flow(c->nft, is_v6, NFT_DESTINATION, FLOW_ONE_PORT);
 	nft_in_set(c->nft, &c->seekers[is_v6]);
 }
 
@@ -313,13 +313,14 @@ static void record_seekers(struct chains *c)
 		struct nft_spans groups =
 			spans_of_link(c, is_v6 ? "ff00::/8" : "224.0.0.0/3", true);
 
-		c->seekers[is_v6] = nft_add_flow_set(c->nft, is_v6, 1, DISCOVERY_S);
+		c->seekers[is_v6] =
+			nft_add_flow_set(c->nft, NULL, is_v6, FLOW_ONE_PORT, DISCOVERY_S);
 		nft_rule(c->nft, chain);
 		nft_match_protocol(c->nft, IPPROTO_UDP);
 		match_addresses(c->nft, NFT_DESTINATION, &groups);
 		nft_match_link(c->nft, other->link, NFT_CMP_EQ,
 			c->request->links.n > 0 ? c->request->links.v[0] : "");
-		nft_load_flow(c->nft, is_v6, NFT_SOURCE, 1);
+		nft_load_flow(c->nft, is_v6, NFT_SOURCE, FLOW_ONE_PORT);
 		nft_remember(c->nft, &c->seekers[is_v6]);
 		nft_verdict(c->nft, NF_ACCEPT, NULL);
 		ip_set_fini(&groups.keys);

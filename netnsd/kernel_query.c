@@ -12,8 +12,9 @@
 #include "common/netdev/netlink/netlink.h"
 #include "common/netdev/netlink/nl_internal.h"
 
-#define DATAGRAM_MAX      65536
-#define SOCKETS_MAX_BYTES (1u << 20)
+#define DATAGRAM_MAX       65536
+#define ELEMENTS_MAX_BYTES (6u << 20) /* a full set of flows fits */
+#define SOCKETS_MAX_BYTES  (1u << 20)
 
 /* Takes the request. Appends the messages of the answer, and returns 0 or a negative errno. After -EMSGSIZE, which means more
  * than max bytes, the socket is of no further use. */
@@ -77,6 +78,30 @@ int query_ruleset(int fd, struct ruleset *ret, struct err *err)
 	return ruleset_index(ret, err);
 }
 
+/* Takes the request. A dump may be left unfinished, so it gets a socket of its own. */
+static int dump_alone(struct nl_msg *request, size_t max, struct buf *to)
+{
+	struct err err;
+	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, &err);
+
+	return exchange(fd, request, max, to);
+}
+
+bool query_set_names(uint16_t family, const char *table, struct strlist *to)
+{
+	struct nl_msg *request = nft_request(NFT_MSG_GETSET, NLM_F_DUMP, (uint8_t)family);
+	cleanup_ruleset struct ruleset found = {0};
+	struct err err;
+
+	nl_put_text(request, NFTA_SET_TABLE, table, NFT_NAME_MAXLEN);
+	if (dump_alone(request, DATAGRAM_MAX, &found.messages) < 0 ||
+		ruleset_index(&found, &err) < 0)
+		return false;
+	LIST_FOR_EACH (const struct ruleset_set, set, &found.sets)
+		strlist_add(to, set->id.name);
+	return true;
+}
+
 static struct nl_msg *element_request(const struct object_name *set, int flags)
 {
 	struct nl_msg *msg = nft_request(NFT_MSG_GETSETELEM, flags, set->family);
@@ -86,16 +111,20 @@ static struct nl_msg *element_request(const struct object_name *set, int flags)
 	return msg;
 }
 
+static const struct nlattr *elements_of(struct nlmsghdr *m)
+{
+	return NFNL_MSG_TYPE(m->nlmsg_type) == NFT_MSG_NEWSETELEM &&
+			       nlmsg_valid_hdr(m, sizeof(struct nfgenmsg))
+		       ? nlmsg_find_attr(
+				 m, sizeof(struct nfgenmsg), NFTA_SET_ELEM_LIST_ELEMENTS)
+		       : NULL;
+}
+
 static const struct nlattr *first_element(const struct buf *answer)
 {
 	struct nlmsghdr *m = (void *)answer->data;
 
-	if (!m || !nlmsg_ok(m, (int)answer->len) ||
-		NFNL_MSG_TYPE(m->nlmsg_type) != NFT_MSG_NEWSETELEM ||
-		!nlmsg_valid_hdr(m, sizeof(struct nfgenmsg)))
-		return NULL;
-	return attr_next(
-		nlmsg_find_attr(m, sizeof(struct nfgenmsg), NFTA_SET_ELEM_LIST_ELEMENTS), NULL);
+	return m && nlmsg_ok(m, (int)answer->len) ? attr_next(elements_of(m), NULL) : NULL;
 }
 
 /* key NULL: the element "*", which matches all keys that no other one does. The kernel also finds the interval of a key. */
@@ -120,15 +149,30 @@ static int get_element(
 	return exchange(fd, msg, 2 * DATAGRAM_MAX, answer);
 }
 
-/* Only the beginning of the list is read, so it gets a socket of its own. */
 static bool is_empty_set(const struct ruleset_set *set)
 {
-	struct err err;
-	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, &err);
 	cleanup_buf struct buf answer = BUF_INIT;
-	const int rc = exchange(fd, element_request(&set->id, NLM_F_DUMP), 0, &answer);
+	const int rc = dump_alone(element_request(&set->id, NLM_F_DUMP), 0, &answer);
 
 	return (rc == 0 || rc == -EMSGSIZE) && !first_element(&answer);
+}
+
+size_t query_set_size(const struct ruleset_set *set)
+{
+	cleanup_buf struct buf answer = BUF_INIT;
+	size_t n = 0;
+	int left;
+
+	(void)dump_alone(element_request(&set->id, NLM_F_DUMP), ELEMENTS_MAX_BYTES, &answer);
+	left = (int)answer.len;
+	for (struct nlmsghdr *m = (void *)answer.data; left > 0 && nlmsg_ok(m, left);
+		m = nlmsg_next(m, &left)) {
+		const struct nlattr *list = elements_of(m);
+
+		for (const struct nlattr *e = attr_next(list, NULL); e; e = attr_next(list, e))
+			n++;
+	}
+	return n;
 }
 
 enum truth query_set(
@@ -153,15 +197,16 @@ enum truth query_set(
 
 /* --- sockets ------------------------------------------------------------------------------ */
 
-static int list_sockets(const struct connection *c, uint8_t family, struct buf *to)
+/* port 0: any. */
+static int list_sockets(
+	enum transport protocol, int state, uint16_t port, uint8_t family, struct buf *to)
 {
-	const bool is_udp = c->protocol.v == TRANSPORT_UDP;
 	const struct inet_diag_req_v2 request = {.sdiag_family = family,
-		.sdiag_protocol = is_udp                           ? IPPROTO_UDP
-				  : c->protocol.v == TRANSPORT_TCP ? IPPROTO_TCP
-								   : IPPROTO_SCTP,
-		.idiag_states = 1u << (is_udp ? TCP_CLOSE : TCP_LISTEN),
-		.id.idiag_sport = htons((uint16_t)c->port.v)};
+		.sdiag_protocol = protocol == TRANSPORT_UDP   ? IPPROTO_UDP
+				  : protocol == TRANSPORT_TCP ? IPPROTO_TCP
+							      : IPPROTO_SCTP,
+		.idiag_states = 1u << state,
+		.id.idiag_sport = htons(port)};
 	struct err err;
 	cleanup_close int fd = netlink_open(NETLINK_SOCK_DIAG, &err);
 
@@ -194,9 +239,11 @@ void query_listener(const struct connection *c, const struct ip_prefix *address,
 {
 	const struct ip_prefix wildcard = {.bits = address->bits};
 	cleanup_buf struct buf sockets = BUF_INIT;
+	const int state = c->protocol.v == TRANSPORT_UDP ? TCP_CLOSE : TCP_LISTEN;
 	int left;
 
-	if (list_sockets(c, AF_INET, &sockets) < 0 || list_sockets(c, AF_INET6, &sockets) < 0)
+	if (list_sockets(c->protocol.v, state, (uint16_t)c->port.v, AF_INET, &sockets) < 0 ||
+		list_sockets(c->protocol.v, state, (uint16_t)c->port.v, AF_INET6, &sockets) < 0)
 		return;
 	to->listener.set = true;
 	left = (int)sockets.len;
@@ -219,5 +266,46 @@ void query_listener(const struct connection *c, const struct ip_prefix *address,
 		if (ifindex && socket->id.idiag_if && socket->id.idiag_if != (uint32_t)ifindex)
 			kind = LISTENER_ELSEWHERE;
 		to->listener.v = MAX(to->listener.v, kind);
+	}
+}
+
+static struct ip_prefix end_of(const struct inet_diag_msg *socket, const uint32_t *words)
+{
+	const bool is_mapped = socket->idiag_family == AF_INET6 && !words[0] && !words[1] &&
+			       words[2] == htonl(UINT16_MAX);
+	const unsigned bits = socket->idiag_family == AF_INET6 && !is_mapped ? 128 : 32;
+	struct ip_prefix address = {.bits = bits, .length = bits};
+
+	memcpy(address.bytes, is_mapped ? words + 3 : words, bits / 8);
+	return address;
+}
+
+void query_accepted(struct tcp_connections *to)
+{
+	static const int states[] = {TCP_LISTEN, TCP_ESTABLISHED};
+	cleanup_free bool *listens = xcalloc(UINT16_MAX + 1, sizeof(*listens));
+
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(states); i++) {
+		cleanup_buf struct buf sockets = BUF_INIT;
+		int left;
+
+		(void)list_sockets(
+			TRANSPORT_TCP, states[i / 2], 0, i % 2 ? AF_INET6 : AF_INET, &sockets);
+		left = (int)sockets.len;
+		for (struct nlmsghdr *m = (void *)sockets.data; left > 0 && nlmsg_ok(m, left);
+			m = nlmsg_next(m, &left)) {
+			const struct inet_diag_msg *s = nlmsg_data(m);
+
+			if (m->nlmsg_type != SOCK_DIAG_BY_FAMILY ||
+				!nlmsg_valid_hdr(m, sizeof(*s)))
+				continue;
+			if (s->idiag_state == TCP_LISTEN)
+				listens[s->id.idiag_sport] = true;
+			else if (listens[s->id.idiag_sport])
+				LIST_ADD(to, (struct tcp_connection){end_of(s, s->id.idiag_src),
+						     end_of(s, s->id.idiag_dst),
+						     ntohs(s->id.idiag_sport),
+						     ntohs(s->id.idiag_dport)});
+		}
 	}
 }

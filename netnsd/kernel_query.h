@@ -10,8 +10,23 @@
 int query_ruleset(int fd, struct ruleset *ret, struct err *err);
 /* Its context points to such a socket. */
 set_lookup_fn query_set;
+/* Adds the names of a table's sets. false: they cannot be read. */
+bool query_set_names(uint16_t family, const char *table, struct strlist *to);
+/* The number of keys that can be read. */
+size_t query_set_size(const struct ruleset_set *set);
 
 /* Finds the socket that would get a connection to this address, which arrives by this link. If the kernel does not tell,
  * to->listener stays unset. */
 void query_listener(const struct connection *c, const struct ip_prefix *address, int ifindex,
 	struct netns_findings *to);
+
+struct tcp_connection {
+	struct ip_prefix address, peer;
+	uint16_t port, peer_port;
+};
+struct tcp_connections {
+	struct tcp_connection *v;
+	size_t n;
+};
+/* Adds the open connections whose local port has a listener: about 8000 of each family at most. */
+void query_accepted(struct tcp_connections *to);

@@ -7,6 +7,8 @@
  *
  * All expressions use one register, which holds up to 16 bytes. The key of a flow continues in the next ones.
  */
+#include <netinet/in.h> /* before the headers of the kernel */
+
 #include "netnsd/nft.h"
 
 #include <assert.h>
@@ -26,6 +28,7 @@
 #include <sys/socket.h>
 
 #include "common/netdev/netlink/netlink.h"
+#include "netnsd/kernel_query.h"
 
 #define MESSAGE_MAX      32768
 #define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */
@@ -99,6 +102,8 @@ static void put_table(struct nft *nft, uint16_t type, uint16_t flags)
 	struct nlmsghdr *message = message_begin(nft, type, flags);
 
 	(void)nftnl_table_set_str(table, NFTNL_TABLE_NAME, nft->table);
+	if (nft->is_update) /* the pod may have made it dormant */
+		nftnl_table_set_u32(table, NFTNL_TABLE_FLAGS, 0);
 	nftnl_table_nlmsg_build_payload(message, table);
 	message_end(nft, message);
 	nftnl_table_free(table);
@@ -172,6 +177,48 @@ int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *er
 	return 0;
 }
 
+static void delete_rules(struct nft *nft)
+{
+	struct nftnl_rule *all = allocated(nftnl_rule_alloc());
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_DELRULE, 0);
+
+	(void)nftnl_rule_set_str(all, NFTNL_RULE_TABLE, nft->table);
+	nftnl_rule_nlmsg_build_payload(message, all);
+	message_end(nft, message);
+	nftnl_rule_free(all);
+}
+
+int nft_begin_update(struct nft *ret, uint16_t family, const char *chain, struct err *err)
+{
+	const int rc = nft_open(ret, family, NULL, err);
+
+	if (rc < 0)
+		return -1;
+	ret->is_update = rc > 0 && nft_has_chain(ret, chain) &&
+			 query_set_names(ret->family, ret->table, &ret->old_sets);
+	message_end(ret, nftnl_batch_begin(batch_end(ret), ++ret->n_messages));
+	if (ret->is_update)
+		delete_rules(ret);
+	else if (rc > 0)
+		put_table(ret, NFT_MSG_DELTABLE, 0);
+	return 0;
+}
+
+static void delete_old_sets(struct nft *nft)
+{
+	for (size_t i = 0; i < nft->old_sets.n; i++) {
+		struct nftnl_set *set = allocated(nftnl_set_alloc());
+		struct nlmsghdr *message = message_begin(nft, NFT_MSG_DELSET, 0);
+
+		(void)nftnl_set_set_str(set, NFTNL_SET_TABLE, nft->table);
+		(void)nftnl_set_set_str(set, NFTNL_SET_NAME, nft->old_sets.v[i]);
+		nftnl_set_nlmsg_build_payload(message, set);
+		message_end(nft, message);
+		nftnl_set_free(set);
+	}
+	strlist_fini(&nft->old_sets);
+}
+
 static struct {
 	nft_review_fn *review;
 	void *ctx;
@@ -186,10 +233,12 @@ void nft_divert_commits(nft_review_fn *review, void *ctx)
 /* Errors precede the acknowledgement of the last request. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err)
 {
-	struct nlmsghdr *last = (void *)(nft->batch.data + nft->last);
+	struct nlmsghdr *last;
 	union answer answer;
 	int rc = 0;
 
+	delete_old_sets(nft);
+	last = (void *)(nft->batch.data + nft->last);
 	if (diversion.review)
 		return diversion.review(diversion.ctx, &nft->batch, err);
 	if (last->nlmsg_type != NFNL_MSG_BATCH_BEGIN) {
@@ -207,7 +256,7 @@ int nft_commit(struct nft *nft, const char *needs, struct err *err)
 
 void nft_add_table(struct nft *nft)
 {
-	put_table(nft, NFT_MSG_NEWTABLE, NLM_F_CREATE | NLM_F_EXCL);
+	put_table(nft, NFT_MSG_NEWTABLE, NLM_F_CREATE | (nft->is_update ? 0 : NLM_F_EXCL));
 }
 
 void nft_add_counter(struct nft *nft, enum drop_cause cause)
@@ -256,6 +305,7 @@ static struct nftnl_chain *base_chain_new(const char *type, unsigned hook, int p
 	(void)nftnl_chain_set_str(chain, NFTNL_CHAIN_TYPE, type);
 	nftnl_chain_set_u32(chain, NFTNL_CHAIN_HOOKNUM, hook);
 	nftnl_chain_set_s32(chain, NFTNL_CHAIN_PRIO, priority);
+	nftnl_chain_set_u32(chain, NFTNL_CHAIN_POLICY, NF_ACCEPT);
 	return chain;
 }
 
@@ -310,13 +360,15 @@ static void put_keys(struct nft *nft, const struct nft_set *of, const char *keys
 	nftnl_set_free(set);
 }
 
-/* Names the next set. Pass the result to set_end(). */
+/* Gives *ret a number as its name, unless it has one. Pass the result to set_end(). */
 static struct nftnl_set *set_begin(
 	struct nft *nft, uint32_t type, size_t key_size, uint32_t flags, struct nft_set *ret)
 {
 	struct nftnl_set *set;
 
-	(void)snprintf(ret->name, sizeof(ret->name), "set%u", ++nft->n_sets);
+	nft->n_sets++;
+	if (!*ret->name)
+		(void)snprintf(ret->name, sizeof(ret->name), "set%u", nft->n_sets);
 	set = set_new(nft, ret);
 	nftnl_set_set_u32(set, NFTNL_SET_ID, nft->n_sets);
 	nftnl_set_set_u32(set, NFTNL_SET_FLAGS, flags);
@@ -341,27 +393,48 @@ static size_t address_size(bool is_v6)
 
 /* The limit is the kernel's default: nft_dynset_init(). With a size of its own, the set would get its
  * whole hash table at once. */
-struct nft_set nft_add_flow_set(struct nft *nft, bool is_v6, size_t n_ports, unsigned timeout_s)
+struct nft_set nft_add_flow_set(
+	struct nft *nft, const char *name, bool is_v6, enum nft_flow key, unsigned timeout_s)
 {
-	uint32_t type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4;
-	struct nft_set added;
+	const uint32_t address = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4;
+	size_t size = address_size(is_v6);
+	struct nft_set added = {0};
+	uint32_t type = address;
 	struct nftnl_set *set;
 
-	for (size_t i = 0; i < n_ports; i++)
-		type = type << KEY_TYPE_BITS | NFT_KEY_PORT;
-	set = set_begin(nft, type, address_size(is_v6) + n_ports * NFT_REG32_SIZE,
-		NFT_SET_TIMEOUT | NFT_SET_EVAL, &added);
+	for (enum nft_flow part = FLOW_ONE_PORT; part <= key; part++) {
+		type = type << KEY_TYPE_BITS | (part == FLOW_WHOLE ? address : NFT_KEY_PORT);
+		size += part == FLOW_WHOLE ? address_size(is_v6) : NFT_REG32_SIZE;
+	}
+	(void)snprintf(added.name, sizeof(added.name), "%s", name ? name : "");
+	strlist_remove(&nft->old_sets, added.name);
+	set = set_begin(nft, type, size, NFT_SET_TIMEOUT | NFT_SET_EVAL, &added);
 	nftnl_set_set_u64(set, NFTNL_SET_TIMEOUT, timeout_s * UINT64_C(1000));
 	nftnl_set_set_u32(set, NFTNL_SET_GC_INTERVAL, FLOW_GC_MS);
 	set_end(nft, set);
 	return added;
 }
 
+void nft_add_flow(
+	struct nft *nft, const struct nft_set *to, const struct buf *key, unsigned timeout_s)
+{
+	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSETELEM, NLM_F_CREATE);
+	struct nftnl_set_elem *element = allocated(nftnl_set_elem_alloc());
+	struct nftnl_set *set = set_new(nft, to);
+
+	(void)nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, key->data, (uint32_t)key->len);
+	nftnl_set_elem_set_u64(element, NFTNL_SET_ELEM_TIMEOUT, timeout_s * UINT64_C(1000));
+	nftnl_set_elem_add(set, element);
+	nftnl_set_elems_nlmsg_build_payload(message, set);
+	message_end(nft, message);
+	nftnl_set_free(set);
+}
+
 static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_size,
 	const struct buf *keys, uint32_t flags)
 {
 	const size_t n = keys->len / key_size;
-	struct nft_set added;
+	struct nft_set added = {0};
 	struct nftnl_set *set = set_begin(nft, type, key_size, flags, &added);
 
 	if (!flags) /* with a size the kernel chooses a table that need not grow */
@@ -434,22 +507,31 @@ void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end)
 }
 
 /* A register has two numbers. This uses the one that the kernel lists, so that the rule can be compared. */
-void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports)
+static void load_into_word(struct nftnl_expr *payload, size_t word)
 {
-	const size_t first_word = address_size(is_v6) / NFT_REG32_SIZE,
-		     words = NFT_REG_SIZE / NFT_REG32_SIZE;
+	const size_t words = NFT_REG_SIZE / NFT_REG32_SIZE;
+
+	nftnl_expr_set_u32(payload, NFTNL_EXPR_PAYLOAD_DREG,
+		(uint32_t)(word % words ? NFT_REG32_00 + word : NFT_REG_1 + word / words));
+}
+
+void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, enum nft_flow key)
+{
+	const enum nft_end other = end == NFT_SOURCE ? NFT_DESTINATION : NFT_SOURCE;
+	const size_t size = address_size(is_v6), word = size / NFT_REG32_SIZE;
 
 	nft_load_address(nft, is_v6, end);
-	for (size_t i = 0; i < n_ports; i++) {
-		const bool is_source = (end == NFT_SOURCE) == (i == 0);
-		const size_t word = first_word + i;
-
-		nftnl_expr_set_u32(
-			add_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, is_source ? 0 : 2, 2),
-			NFTNL_EXPR_PAYLOAD_DREG,
-			(uint32_t)(word % words ? NFT_REG32_00 + word
-						: NFT_REG_1 + word / words));
-	}
+	load_into_word(
+		add_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER, end == NFT_SOURCE ? 0 : 2, 2),
+		word);
+	if (key >= FLOW_BOTH_PORTS)
+		load_into_word(add_payload(nft, NFT_PAYLOAD_TRANSPORT_HEADER,
+				       other == NFT_SOURCE ? 0 : 2, 2),
+			word + 1);
+	if (key == FLOW_WHOLE)
+		load_into_word(add_payload(nft, NFT_PAYLOAD_NETWORK_HEADER,
+				       address_offset(is_v6, other), size),
+			word + 2);
 }
 
 void nft_load_state(struct nft *nft)
@@ -590,6 +672,13 @@ void nft_match_protocol(struct nft *nft, unsigned protocol)
 	nft_compare_number(nft, NFT_CMP_EQ, protocol, 1);
 }
 
+void nft_match_meta(
+	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, uint32_t value)
+{
+	nft_load_meta(nft, key);
+	nft_compare(nft, op, &value, sizeof(value));
+}
+
 void nft_match_link(
 	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, const char *link)
 {
@@ -609,23 +698,31 @@ void nft_match_wildcard_socket(struct nft *nft)
 	nft_compare_number(nft, NFT_CMP_EQ, 1, 1);
 }
 
-static void change_set(struct nft *nft, enum nft_dynset_ops op, const struct nft_set *set)
+static struct nftnl_expr *change_set(
+	struct nft *nft, enum nft_dynset_ops op, const struct nft_set *set)
 {
 	struct nftnl_expr *e = add_expression(nft, "dynset");
 
 	nftnl_expr_set_u32(e, NFTNL_EXPR_DYNSET_SREG_KEY, NFT_REG_1);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_DYNSET_OP, op);
 	(void)nftnl_expr_set_str(e, NFTNL_EXPR_DYNSET_SET_NAME, set->name);
+	return e;
 }
 
 void nft_remember(struct nft *nft, const struct nft_set *set)
 {
-	change_set(nft, NFT_DYNSET_OP_UPDATE, set);
+	(void)change_set(nft, NFT_DYNSET_OP_UPDATE, set);
+}
+
+void nft_remember_for(struct nft *nft, const struct nft_set *set, unsigned timeout_s)
+{
+	nftnl_expr_set_u64(change_set(nft, NFT_DYNSET_OP_UPDATE, set),
+		NFTNL_EXPR_DYNSET_TIMEOUT, timeout_s * UINT64_C(1000));
 }
 
 void nft_forget(struct nft *nft, const struct nft_set *set)
 {
-	change_set(nft, NFT_DYNSET_OP_DELETE, set);
+	(void)change_set(nft, NFT_DYNSET_OP_DELETE, set);
 }
 
 void nft_set_source(struct nft *nft, const struct ip_prefix *address)
@@ -667,14 +764,6 @@ void nft_drop(struct nft *nft, enum drop_cause cause)
 	nftnl_expr_set_u32(e, NFTNL_EXPR_OBJREF_IMM_TYPE, NFT_OBJECT_COUNTER);
 	(void)nftnl_expr_set_str(e, NFTNL_EXPR_OBJREF_IMM_NAME, drop_cause_names[cause]);
 	nft_verdict(nft, NF_DROP, NULL);
-}
-
-void nft_load_next_hop(struct nft *nft, bool is_v6)
-{
-	struct nftnl_expr *e = add_expression(nft, "rt");
-
-	nftnl_expr_set_u32(e, NFTNL_EXPR_RT_KEY, is_v6 ? NFT_RT_NEXTHOP6 : NFT_RT_NEXTHOP4);
-	nftnl_expr_set_u32(e, NFTNL_EXPR_RT_DREG, NFT_REG_1);
 }
 
 void nft_set_mark(struct nft *nft, uint32_t mark)

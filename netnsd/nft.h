@@ -17,7 +17,7 @@
 #include "common/record/ip_set.h"
 #include "common/wire/api_netns.h"
 
-#define NFT_NAME_SIZE      32
+#define NFT_NAME_SIZE      56
 /* The end of the text that is passed to nft_commit() for a table with counters. Newer kernels have both within nf_tables. */
 #define NFT_NEEDS_COUNTERS "; before Linux 6.2 also the modules nft_objref and nft_counter"
 
@@ -29,6 +29,9 @@ struct nft {
 	struct buf batch;
 	size_t last; /* offset of the last message in it */
 	uint32_t n_messages, n_sets;
+	struct strlist
+		old_sets; /* of a table that is updated; those that are not added again are deleted */
+	bool is_update;
 	struct nftnl_rule *rule; /* that is being built */
 };
 
@@ -42,6 +45,9 @@ enum nft_key {
 };
 
 enum nft_end { NFT_SOURCE, NFT_DESTINATION };
+
+/* The key of a flow begins with the address and port at one end. The other end's port and address may follow. */
+enum nft_flow { FLOW_ONE_PORT = 1, FLOW_BOTH_PORTS, FLOW_WHOLE };
 
 struct nft_set {
 	char name[NFT_NAME_SIZE];
@@ -61,6 +67,9 @@ int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err
 bool nft_has_chain(struct nft *nft, const char *name);
 /* As nft_open(); the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
+/* For the table of the whole pod. If it has this chain, only its rules are deleted: flow sets that are added again keep
+ * their keys. The transaction fails if the pod has changed the table's chains or sets. */
+int nft_begin_update(struct nft *ret, uint16_t family, const char *chain, struct err *err);
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
  * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err);
@@ -81,9 +90,12 @@ void nft_add_route_hook(struct nft *nft, const char *name, int priority);
 struct nft_set nft_add_set(
 	struct nft *nft, enum nft_key type, size_t key_size, const struct buf *keys);
 
-/* A set that rules fill, with at most 65535 keys. A key consists of an address and n_ports ports. */
+/* A set that rules fill. name NULL: it gets a number. */
+#define NFT_MAX_FLOWS 65535
 struct nft_set nft_add_flow_set(
-	struct nft *nft, bool is_v6, size_t n_ports, unsigned timeout_s);
+	struct nft *nft, const char *name, bool is_v6, enum nft_flow key, unsigned timeout_s);
+void nft_add_flow(
+	struct nft *nft, const struct nft_set *to, const struct buf *key, unsigned timeout_s);
 
 /* --- rules -------------------------------------------------------------------------------- */
 
@@ -93,10 +105,8 @@ void nft_rule(struct nft *nft, const char *chain);
 void nft_load_meta(struct nft *nft, enum nft_meta_keys key);
 void nft_load_payload(struct nft *nft, enum nft_payload_bases base, size_t offset, size_t size);
 void nft_load_state(struct nft *nft); /* of connection tracking: NF_CT_STATE_BIT() */
-/* The key of a flow set: the address at one end of the packet, the port there, and the other end's port. */
-void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, size_t n_ports);
+void nft_load_flow(struct nft *nft, bool is_v6, enum nft_end end, enum nft_flow key);
 void nft_load_address(struct nft *nft, bool is_v6, enum nft_end end);
-void nft_load_next_hop(struct nft *nft, bool is_v6); /* the router, or else the destination */
 void nft_mask(struct nft *nft, const void *mask, size_t size);
 
 /* The rule goes on only for packets for which these hold. */
@@ -111,6 +121,9 @@ void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
 void nft_match_family(struct nft *nft, bool is_v6);
 void nft_match_protocol(struct nft *nft, unsigned protocol);
+/* For a key of four bytes. */
+void nft_match_meta(
+	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, uint32_t value);
 /* key: NFT_META_IIFNAME or NFT_META_OIFNAME */
 void nft_match_link(
 	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, const char *link);
@@ -119,6 +132,8 @@ void nft_match_wildcard_socket(struct nft *nft);
 
 /* Adds the loaded key to a flow set, or renews its timeout. If the set is full, the rule ends here. */
 void nft_remember(struct nft *nft, const struct nft_set *set);
+/* The same with another timeout than the set's. */
+void nft_remember_for(struct nft *nft, const struct nft_set *set, unsigned timeout_s);
 void nft_forget(struct nft *nft, const struct nft_set *set);
 /* Changes the packet's source address, and its checksums. */
 void nft_set_source(struct nft *nft, const struct ip_prefix *address);

@@ -91,6 +91,28 @@ static void compare_tables(
 			&to->differences);
 }
 
+/* Expired keys count until the kernel removes them, and are not listed. */
+static void find_full_sets(const struct ruleset *present, const struct udp_answers *answers,
+	struct netns_findings *to)
+{
+	LIST_FOR_EACH (const struct ruleset_set, set, &present->sets) {
+		bool is_called = false;
+
+		if (set->id.family != NFPROTO_INET || !str_equal(set->id.table, "netclaim") ||
+			query_set_size(set) < NFT_MAX_FLOWS - NFT_MAX_FLOWS / 16)
+			continue;
+		for (size_t i = 0; i < answers->addresses.n && !is_called; i++) {
+			cleanup_free char *name = answer_set_name(answers->addresses.v[i]);
+
+			is_called = str_equal(name, set->id.name);
+			if (is_called)
+				str_replace(&to->crowded_address, answers->addresses.v[i]);
+		}
+		if (!is_called)
+			to->has_full_flow_set = (struct rec_bool){true, true};
+	}
+}
+
 /* Such chains may keep the pod from hearing its router. */
 static void find_own_chains(const struct ruleset *present, struct netns_findings *to)
 {
@@ -208,6 +230,8 @@ static int inspect_nftables(
 	if (fd < 0 ? err->sys != EPROTONOSUPPORT : query_ruleset(fd, &present, err) < 0)
 		return -1;
 	compare_tables(&present, r, to);
+	if (r->answers)
+		find_full_sets(&present, r->answers, to);
 	find_own_chains(&present, to);
 	if (!has_packets(r))
 		return 0;

@@ -93,7 +93,7 @@ bool ruleset_expect_table(
 			found ? "has switched off" : "lacks",
 			ruleset_family_name(table->family), table->table,
 			str_equal(table->table, "netclaim")
-				? "gives UDP answers the right source, and keeps the pod's own traffic in a VPN's tunnel"
+				? "gives UDP answers the right source, and keeps answers out of a VPN's tunnel"
 				: "filters the interface's packets");
 	return found && !found->is_dormant;
 }

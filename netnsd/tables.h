@@ -3,8 +3,8 @@
 
 /*
  * The tables of nftables in a pod. A device can have three, all named netclaim-<link>. The
- * functions are jobs for a child in the pod's namespace (inside.h). Each call replaces its table
- * whole, or removes it if the request asks for nothing.
+ * functions are jobs for a child in the pod's namespace (inside.h). Each call replaces its table's
+ * rules, or removes the table if the request asks for nothing.
  */
 
 #include "netnsd/inside.h"
@@ -27,9 +27,11 @@ inside_job guard_table_set;
 int bridged_table_set(
 	const char *link, struct rec_int ifindex, const char *guest_mac, struct err *err);
 
-/* Family inet, named netclaim, for all devices of the pod: the source of a UDP server's answers. The request is a
- * struct udp_answers. */
+/* Family inet, named netclaim, for all devices of the pod: the source and the link of answers. The request is a
+ * struct udp_answers. The sets keep their flows. */
 inside_job answer_table_set;
 /* A chain that this table always has. A release that changes the table's rules renames the chain, so that netns.verify finds
  * the tables of earlier releases, and statd sets them again. */
-#define ANSWER_TABLE_CHAIN "correct-answers"
+#define ANSWER_TABLE_CHAIN "corrected"
+/* The name of the set of the clients that have called this address. The caller frees it. */
+char *answer_set_name(const char *address);

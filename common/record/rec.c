@@ -238,8 +238,7 @@ void *rec_freeze(
 
 /* --- comparing ---------------------------------------------------------------------------- */
 
-/* In whatever order. */
-static bool strmap_equal(const struct strmap *a, const struct strmap *b)
+bool strmap_equal(const struct strmap *a, const struct strmap *b)
 {
 	if (a->n != b->n)
 		return false;

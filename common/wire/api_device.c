@@ -179,6 +179,8 @@ RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
 		MAX_ANSWER_ADDRESSES, check_ip_address, "of the pod; unset: none"),
 	REC_STRMAP(struct udp_answers, links, "links", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
 		"address -> the link whose multicasts and broadcasts are answered from it"),
+	REC_STRMAP(struct udp_answers, direct, "direct", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
+		"address -> spans of peers, separated by commas, whose answers have it without help"),
 	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
 		"the rules in the sandbox may differ from this list"));
 

@@ -189,6 +189,7 @@ struct udp_answers {
 	struct strlist addresses;
 	struct strmap
 		links; /* in a request: address -> the link whose multicasts are answered from it */
+	struct strmap direct; /* address -> the peers whose answers have it without help */
 	struct rec_bool
 		is_due; /* in an allocation: netnsd has not confirmed these addresses yet */
 };

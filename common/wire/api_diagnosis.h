@@ -89,6 +89,8 @@ struct netns_findings {
 	struct differences differences;
 	char *unread_ruleset;
 	struct firewall_verdict *firewall;
+	char *crowded_address;
+	struct rec_bool has_full_flow_set;
 	struct rec_bool has_legacy_tables, may_filter_arp, may_filter_ipv6;
 	struct REC_ENUM_OF(enum listener) listener;
 	char *listener_address;

@@ -423,6 +423,28 @@ static void check_part(const struct diagnosis *d, enum pod_part part,
 		report_good(d->report, parts[part].name, "%s", parts[part].good);
 }
 
+/* With Preferred the kernel itself chooses the link's first address, unless a tunnel has the default route. */
+static void check_flow_sets(const struct diagnosis *d, const struct netns_findings *n)
+{
+	const struct ip_prefix crowded = ip_prefix_from(n->crowded_address);
+	struct ip_prefix first = {0};
+	bool is_harmless;
+
+	for (size_t i = 0; i < d->row->addresses.n && first.bits != crowded.bits; i++)
+		first = ip_prefix_from(d->row->addresses.v[i]);
+	is_harmless =
+		config_interface(d->row->config)->default_route.v == DEFAULT_ROUTE_PREFERRED &&
+		ip_address_equal(&first, &crowded);
+	if (n->crowded_address && !is_harmless)
+		report_bad(d->report, "nftables",
+			"bind the server to that address, or have it set its source with IP_PKTINFO",
+			"the pod remembers the maximum of 65535 UDP clients of %s, so a server that listens on all addresses answers further clients from a wrong address",
+			n->crowded_address);
+	else if (n->crowded_address || n->has_full_flow_set.v)
+		strlist_add(&d->report->hints,
+			"The pod remembers the maximum of 65535 flows with hosts behind the router. If a VPN in the pod has the default route, further clients behind the router get no answer.");
+}
+
 static void check_description(const struct diagnosis *d)
 {
 	static const struct differences none;
@@ -444,6 +466,8 @@ static void check_description(const struct diagnosis *d)
 	}
 	check_part(d, PART_NFTABLES, f->netns ? &f->netns->differences : &none,
 		f->netns ? f->netns->unread_ruleset : of_netnsd);
+	if (f->netns)
+		check_flow_sets(d, f->netns);
 }
 
 /* Reports the problems of the claim's status that no other check covers. */

@@ -11,6 +11,20 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
+#include "common/wire/direct_spans.h"
+
+/* Several rows may name the address of eth0. A peer is direct only if it is so for each of them. */
+static void add_address(
+	const struct udp_answers *from, const char *address, struct udp_answers *to)
+{
+	cleanup_ip_set struct ip_set own = udp_answers_direct(from, address),
+				     earlier = udp_answers_direct(to, address),
+				     both = ip_set_common(&own, &earlier);
+
+	udp_answers_set_direct(
+		to, address, strlist_has(&to->addresses, address) ? &both : &own);
+	strlist_add_once(&to->addresses, address);
+}
 
 /* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
  * family is used instead. */
@@ -25,7 +39,7 @@ static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
 		return;
 	}
 	for (size_t i = 0; i < row->answers->addresses.n; i++)
-		strlist_add_once(&to->addresses, row->answers->addresses.v[i]);
+		add_address(row->answers, row->answers->addresses.v[i], to);
 	for (size_t i = 0; is_source_only && i < row->addresses.n; i++) {
 		const struct ip_prefix ip = ip_prefix_from(row->addresses.v[i]);
 

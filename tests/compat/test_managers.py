@@ -30,6 +30,7 @@ from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
 from releases import since
+from vpn import connection_to, listen, start_vpn, talk
 from world import HOST, LAN_SUBNETS, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -423,3 +424,23 @@ def test_preferred_route_takes_the_place_of_eth0s(procs, rundir, world, old, new
             pod.ip(f"-{version} route del default")
             pod.ip(f"-{version} route add default via {gateway}")
             assert next_hop(pod, outside) == ("net1", gateway)
+
+
+@from_release("0.5.0")
+def test_connections_beside_a_vpn_keep_their_ways(procs, rundir, world, old, new):
+    procs.build = old.build
+    node = LanNode(procs, rundir, world)
+    node.start_networks(NETWORK)
+    with pod_named(node, "vpn") as use, contextlib.ExitStack() as stack:
+        use.pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=2")
+        sides = [world.peer, start_vpn(world, use.pod)]
+        if not (old.source / "netnsd/answer_marks.c").exists():
+            sides.pop()  # 0.5.0 cannot answer from this address through the tunnel
+        listener = stack.enter_context(listen(use.pod, 0, 80))
+        connections = [stack.enter_context(connection_to(listener, side)) for side in sides]
+        update(node, new)
+        use.attach()
+        wait_for(lambda: node.run_statctl("diagnose", "vpn").returncode == 0, 20, "the update")
+        assert "accepted-ipv4" in use.pod.run("nft", "list", "ruleset")
+        for client, server in connections:
+            talk(server, client)

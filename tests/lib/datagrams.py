@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """UDP sockets in network namespaces."""
 
+import json
 import socket
 import struct
 
@@ -37,3 +38,15 @@ def call_from_many(namespace, server, address, count):
             source = struct.pack("!III", 0, 0xC6120000 + number, 0)
             crowd.sendmsg([b"?"], [(socket.SOL_IP, IP_PKTINFO, source)], 0, to)
             server.recv(1)
+
+
+def flows_of(pod):
+    """The name of each of netclaim's sets -> its keys -> the seconds until they expire."""
+    listing = json.loads(pod.run("nft", "-j", "list table inet netclaim"))["nftables"]
+    return {
+        found["name"]: {
+            tuple(each["elem"]["val"]["concat"]): each["elem"].get("expires", 0)
+            for each in found.get("elem", ())
+        }
+        for found in (item["set"] for item in listing if "set" in item)
+    }

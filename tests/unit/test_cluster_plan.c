@@ -8,6 +8,7 @@
 #include <netinet/in.h>
 
 #include "common/manager/routing/answer_plan.h"
+#include "common/manager/routing/direct_peers.h"
 #include "common/manager/routing/link_router.h"
 #include "common/manager/routing/link_rules.h"
 #include "tests/unit/links.h"
@@ -35,19 +36,18 @@ enum { ETH0 = 2, NET1, NET2 };
 #define COPY6   "::/0 eth0 via fe80::e copy"
 #define KEPT(subnet, length)                                                                   \
 	"; to " subnet "/" length " main min " length UNBOUND subnet "/" length " copy"
-#define ANSWERS(address)                                                                       \
-	"; from " address " main min 1 own; from " address                                     \
-	" main min 1 clients; from " address " main min 4; from " address " net1"
-#define ANSWERS6(address)                                                                      \
-	"; from " address " main min 1 own; from " address                                     \
-	" main min 1 clients; from " address " main min 8; from " address " net1"
-#define AWAY_TABLE "; 10.7.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.7.0.1 net1"
-#define LAN_TABLE  "; 10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1"
+#define ANSWERS_BUT(address, length, group)                                                    \
+	"; from " address " main min " length "; from " address " net1 marked; from " address  \
+	" main " group "; from " address " net1"
+#define ANSWERS(address)  ANSWERS_BUT(address, "4", "not eth0")
+#define ANSWERS6(address) ANSWERS_BUT(address, "8", "not eth0")
+#define AWAY_TABLE        "; 10.7.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.7.0.1 net1"
+#define LAN_TABLE         "; 10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1"
 
-/* routes: the pod's beside those of eth0. rest and interface: parameters of net1. answers: unchecked if NULL. */
+/* routes: the pod's beside those of eth0. rest and interface: parameters of net1. answers and direct: unchecked if NULL. */
 static const struct plan_case {
 	const char *name, *address, *routes, *rules, *planned, *rest, *interface;
-	const char *subnets, *services, *of_node, *answers, *second_address;
+	const char *subnets, *services, *of_node, *answers, *direct, *second_address;
 	enum node_reach reach;
 	bool guesses_pods, is_child, is_down, lacks_eth0, has_rule, fails, lacks_address,
 		has_host_access;
@@ -65,7 +65,9 @@ static const struct plan_case {
 		LAN,
 		SOURCE NODE ANSWERS("10.0.0.0/24"),
 		COPY LAN_TABLE,
-		.answers = "10.244.1.5 10.0.0.5"},
+		.answers = "10.244.1.5 10.0.0.5",
+		.direct =
+			"10.244.1.5: 10.0.1.0-255.255.255.255,0.0.0.0-9.255.255.255,10.0.0.10; 10.0.0.5: 10.0.0.11-10.0.0.255,10.0.0.0-10.0.0.9"},
 	{.name = "hostAccess",
 		IN_LAN,
 		LAN,
@@ -93,7 +95,7 @@ static const struct plan_case {
 		IN_LAN,
 		LAN,
 		SOURCE NODE ANSWERS(
-			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 1 own; from 10.0.0.6/32 main min 1 clients; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2",
+			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2 marked; from 10.0.0.6/32 main not eth0; from 10.0.0.6/32 net2",
 		COPY LAN_TABLE "; 0.0.0.0/0 net2 via 10.0.0.1 onlink net2",
 		.second_address = "10.0.0.6/24"},
 	{.name = "eth0 is in the link's subnet",
@@ -113,7 +115,8 @@ static const struct plan_case {
 		SOURCE NODE,
 		COPY,
 		A_ROUTE,
-		PREFERRED},
+		PREFERRED,
+		.direct = "10.244.1.5: 10.0.0.10,10.244.1.1; 10.7.0.5: 10.7.0.0-10.7.0.255"},
 	{.name = "the node's router is outside",
 		"10.0.0.130/25",
 		"10.0.0.128/25 net1 kernel",
@@ -127,7 +130,7 @@ static const struct plan_case {
 	{.name = "no eth0",
 		IN_LAN,
 		LAN,
-		"from 10.0.0.0/24 main min 1 own; from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net1",
+		"from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net1 marked; from 10.0.0.0/24 main not eth0; from 10.0.0.0/24 net1",
 		"10.0.0.0/24 net1 net1; 0.0.0.0/0 net1 via 10.0.0.1 net1",
 		.lacks_eth0 = true},
 	{.name = "a VF that may reach the node",
@@ -136,6 +139,8 @@ static const struct plan_case {
 		SOURCE NODE " tcp" NODE " icmp" NODE " udp 30000-32767",
 		COPY,
 		NO_ROUTER,
+		.direct =
+			"10.244.1.5: 10.0.1.0-255.255.255.255,0.0.0.0-9.255.255.255; 10.0.0.5: 10.0.0.11-10.0.0.255,10.0.0.0-10.0.0.9",
 		.reach = REACH_LIKELY},
 	{.name = "a child that may reach it",
 		IN_LAN,
@@ -250,7 +255,7 @@ static const struct plan_case {
 		ELSEWHERE,
 		AWAY "; 10.0.0.0/24 net2 kernel",
 		SOURCE NODE "; from 10.7.0.0/24 to 10.0.0.0/24 net1" ANSWERS(
-			"10.7.0.0/24") "; from 10.0.0.0/24 to 10.7.0.0/24 net2; from 10.0.0.0/24 main min 1 own; from 10.0.0.0/24 main min 1 clients; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net2",
+			"10.7.0.0/24") "; from 10.0.0.0/24 to 10.7.0.0/24 net2; from 10.0.0.0/24 main min 4; from 10.0.0.0/24 net2 marked; from 10.0.0.0/24 main not eth0; from 10.0.0.0/24 net2",
 		COPY AWAY_TABLE "; 10.0.0.0/24 net2 net2; 0.0.0.0/0 net2 via 10.0.0.1 net2",
 		"'learnt': {'routers': ['10.7.0.1']}",
 		.second_address = IN_LAN},
@@ -638,16 +643,15 @@ static void put_rule(struct buf *to, const struct link_rule *rule)
 	if (*rule->outgoing)
 		buf_printf(to, "by %s ", rule->outgoing);
 	put_table(to, rule->table);
-	buf_puts(to, rule->suppressed_group ? " unclaimed"
-		     : rule->finds_source   ? " found"
-					    : "");
+	if (rule->suppressed_group)
+		buf_puts(to, rule->suppressed_group == LINK_GROUP_CLAIMED ? " unclaimed"
+			     : rule->suppressed_group == LINK_GROUP_ETH0  ? " not eth0"
+									  : " not ?");
+	buf_puts(to, rule->finds_source ? " found" : "");
 	if (rule->least_length)
 		buf_printf(to, " min %u", rule->least_length);
-	if (rule->mark == MARK_OWN && rule->mask == UINT32_MAX)
-		buf_puts(to, " own");
-	if (rule->source_ports.start == 32768 && rule->source_ports.end == 60999 &&
-		!rule->mark && rule->mask == MARK_ANSWER)
-		buf_puts(to, " clients");
+	if (rule->mark == MARK_ANSWER && rule->mask == MARK_ANSWER)
+		buf_puts(to, " marked");
 	if (rule->ip_proto == IPPROTO_UDP)
 		buf_printf(to, " udp %u-%u", rule->ports.start, rule->ports.end);
 	else if (rule->ip_proto)
@@ -698,6 +702,16 @@ static void assert_plan(const struct cluster_plan *plan)
 	}
 	assert_text(now->name, rules.len ? rules.data : "", now->rules);
 	assert_text(now->name, routes.len ? routes.data : "", now->planned);
+}
+
+static void assert_direct(const struct udp_answers *answers)
+{
+	cleanup_buf struct buf text = BUF_INIT;
+
+	LIST_FOR_EACH (const struct strmap_entry, entry, &answers->direct)
+		buf_printf(&text, "%s%s: %s", text.len ? "; " : "", entry->key, entry->value);
+	if (now->direct)
+		assert_text(now->name, text.len ? text.data : "", now->direct);
 }
 
 /* --- the node and the pod ----------------------------------------------------------------- */
@@ -791,7 +805,8 @@ START_TEST(plan_of_a_pod)
 {
 	const struct plan_case *c = now = &cases[_i];
 	cleanup_strlist struct strlist subnets = split(c->subnets, " "),
-				       services = split(c->services, " "), answers = {0};
+				       services = split(c->services, " ");
+	struct udp_answers answers = {0};
 	const struct link_info infos[] = {
 		{.ifindex = NET1, .name = "net1", .up = !c->is_down, .far_lower = c->is_child},
 		{.ifindex = NET2, .name = "net2", .up = true}};
@@ -828,8 +843,11 @@ START_TEST(plan_of_a_pod)
 	}
 	answer_plan_add(&cluster, &pod, links, n_links, &plan);
 	assert_plan(&plan);
-	answered = strlist_join(&answers, " ");
+	answered = strlist_join(&answers.addresses, " ");
 	assert_text(c->name, answered, c->answers ? c->answers : answered);
+	direct_peers_add(&pod, links, n_links, &plan, &answers);
+	assert_direct(&answers);
+	rec_fini(&rec_udp_answers, &answers);
 	for (size_t i = 0; i < n_links; i++) {
 		rec_fini(&rec_device_config, &configs[i]);
 		free(links[i].addresses.v);

@@ -250,6 +250,10 @@ static int compare_plan(
 	if (lacks.is_disordered)
 		difference_add(c->found, PART_ROUTING,
 			"netclaim's routing rules are in another order than it has given them");
+	if (lacks.lacks_group)
+		difference_add(c->found, PART_ROUTING,
+			"the pod's own interface is not in the group %d, by which netclaim's routing rules recognize it",
+			LINK_GROUP_ETH0);
 	rule_list_fini(&lacks.rules);
 	route_list_fini(&lacks.routes);
 	return rc;

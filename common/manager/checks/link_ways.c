@@ -227,16 +227,12 @@ static bool has_first_route(
 static bool gets_mark(const struct link_inspection *k, const struct link_info *link,
 	const struct ip_prefix *called, const struct route_question *answer)
 {
-	const bool has_client_port = FIRST_CLIENT_PORT <= answer->source_port &&
-				     answer->source_port <= LAST_CLIENT_PORT;
 	struct link_route route;
 	struct err none;
 
-	if (ip_prefix_has(called, &answer->destination) ||
-		!(answer->protocol == IPPROTO_UDP ||
-			(answer->protocol == IPPROTO_TCP && has_client_port)))
-		return false;
-	return nl_route_ask(k->pod, answer, &route, &none) == 0 &&
+	return !ip_prefix_has(called, &answer->destination) &&
+	       answer->protocol != IPPROTO_SCTP &&
+	       nl_route_ask(k->pod, answer, &route, &none) == 0 &&
 	       route.ifindex != link->ifindex;
 }
 

@@ -4,14 +4,14 @@
  *
  *	from <address> to <subnet of Services>        the main table, since no request comes from there
  *	from <address> to <route of another network>  the link's table
- *	from <address>, with MARK_OWN                 the main table, without its default routes
- *	from <address>, with a client's port          the same, unless the packet has MARK_ANSWER
- *	from <address>                                the main table, also without routes such as 0.0.0.0/1
+ *	from <address>                                the main table, without default routes and their parts
+ *	from <address>, with MARK_ANSWER              the link's table
+ *	from <address>                                the main table, unless that leads through eth0
  *	from <address>                                the link's table
  *
- * So routes that the pod adds, for example into a tunnel, keep their effect. A VPN may replace the default
- * route by 0.0.0.0/1 and 128.0.0.0/1. It then gets the connections that the pod opens, and the pod's servers
- * still answer through the link. netnsd/answer_marks.c marks the packets whose port misleads.
+ * So the table only replaces a way through the wrong link. A default route that the pod sets on the link or into a
+ * tunnel keeps its effect, and there is one route, with one path MTU, for sockets with and without an address.
+ * netnsd/answer_marks.c marks the answers that a tunnel would take.
  *
  * "Another network" is a second claimed link that has a router: its hosts send to this link through that
  * router. If the second link has no router, the pod may be the router of those hosts, and answers them directly.
@@ -20,7 +20,7 @@
  * that the pod adds later. Such a rule is limited to the pod's own packets, and ignores those that it
  * forwards. If two links have the same subnet, the rules name single addresses.
  *
- * A socket that is not bound has no source when its route is looked up, so no rule matches.
+ * A socket that is not bound has no source at its first lookup, so these rules do not choose its link.
  */
 #include "common/manager/routing/answer_plan.h"
 
@@ -30,8 +30,6 @@
 
 #define MAX_SPARE_ROUTERS   3
 #define MAX_SOURCES_OF_NODE 64
-#define LONGEST_IPV6_PART                                                                      \
-	7 /* of a default route: OpenVPN adds ::/3, 2000::/4, 3000::/4 and fc00::/7 */
 #define MAX_RULES_WITH_DESTINATION                                                             \
 	300 /* the old and new rules of a pod must fit into MAX_LISTED_RULES */
 
@@ -211,6 +209,15 @@ static struct ip_prefix sources_like(const struct answering *k, const struct ip_
 	return is_shared ? ip_prefix_host(address) : ip_prefix_subnet(address);
 }
 
+/* A rule can exclude only one group: that of the link which has the pod's default route. */
+static uint32_t group_of_wrong_link(const struct answering *k)
+{
+	ARRAY_FOR_EACH (const struct claimed_link, other, k->all, k->n_all)
+		if (other != k->link && other->takes_default)
+			return LINK_GROUP_CLAIMED;
+	return k->plan->eth0_group ? k->plan->eth0_group : LINK_GROUP_ETH0;
+}
+
 static void answer_from(const struct answering *k, struct ip_prefix address)
 {
 	const uint32_t table = k->link->router.table;
@@ -238,20 +245,15 @@ static void answer_from(const struct answering *k, struct ip_prefix address)
 						    .destination = route->destination,
 						    .table = table});
 	want_answer_rule(k, (struct link_rule){.source = address,
-				    .mark = MARK_OWN,
-				    .mask = UINT32_MAX,
 				    .table = RT_TABLE_MAIN,
-				    .least_length = 1});
+				    .least_length = least_specific_length(k->pod->v6)});
 	want_answer_rule(k, (struct link_rule){.source = address,
+				    .mark = MARK_ANSWER,
 				    .mask = MARK_ANSWER,
-				    .source_ports = {FIRST_CLIENT_PORT, LAST_CLIENT_PORT},
+				    .table = table});
+	want_answer_rule(k, (struct link_rule){.source = address,
 				    .table = RT_TABLE_MAIN,
-				    .least_length = 1});
-	want_answer_rule(k,
-		(struct link_rule){.source = address,
-			.table = RT_TABLE_MAIN,
-			.least_length =
-				(k->pod->v6 ? LONGEST_IPV6_PART : DEFAULT_ROUTE_MAX_LEN) + 1});
+				    .suppressed_group = group_of_wrong_link(k)});
 	want_answer_rule(k, (struct link_rule){.source = address, .table = table});
 }
 
@@ -281,7 +283,8 @@ static void plan_answers(const struct answering *k)
 		if (!takes_requests(k->pod, a) || ++n > MAX_LINK_ADDRESSES)
 			continue;
 		if (link->answers)
-			strlist_add_once(link->answers, ip_address_text(&a->local).s);
+			strlist_add_once(
+				&link->answers->addresses, ip_address_text(&a->local).s);
 		if (needs_table || through_node.gateway.bits)
 			answer_from(k, sources_like(k, &a->local));
 	}

@@ -191,7 +191,7 @@ static bool is_in_force(const struct planning *k, const struct link_route *route
 		return k->config->rules.n > 0;
 	return !ip_prefix_is_default(&route->destination) ||
 	       config_interface(k->config)->default_route.v == DEFAULT_ROUTE_PREFERRED ||
-	       route->metric < k->own_default->metric;
+	       !k->own_default || route->metric < k->own_default->metric;
 }
 
 /* The longest prefix by which the claimed link covers the destination in a table; 0: in any. A
@@ -386,7 +386,7 @@ static void keep_source(const struct planning *k, const struct ip_prefix *source
 	if (!k->uses_source)
 		want_rule(k, in_main, source, &any);
 	if (!k->uses_source && k->link->answers)
-		strlist_add_once(k->link->answers, ip_address_text(source).s);
+		strlist_add_once(&k->link->answers->addresses, ip_address_text(source).s);
 	want_rule(k, (struct link_rule){0}, source, k->uses_source ? source : &any);
 }
 
@@ -646,15 +646,18 @@ int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routin
 	if (!find_own(&k, &everything))
 		k.own_table = RT_TABLE_MAIN;
 	k.own_default = find_own(&k, &everything);
+	link->takes_default = claimed_length(&k, RT_TABLE_MAIN, &everything) != NO_ROUTE;
 	link->overlaps = k.own_default && may_share_peers(&k);
 	if (!link->overlaps)
 		return 0;
+	to->eth0 = k.own_default->ifindex;
 	if (read_sources(&k, err) < 0)
 		return -1;
 	if (k.n_sources == 0)
 		return 0;
 	k.uses_source = claim_uses_source(&k);
 	to->pod_address = k.sources[0];
+	to->has_one_address = k.n_sources == 1;
 	for (size_t i = 0; i < k.n_sources; i++)
 		keep_source(&k, &k.sources[i]);
 	/* if there are too many, the addresses with a subnet come first: the others are virtual ones */

@@ -13,6 +13,7 @@
 #include "common/netdev/links/nl_rule.h"
 #include "common/netdev/links/pod_marks.h"
 #include "common/parameters/link_options.h"
+#include "common/wire/api_device.h"
 
 /* The length of the pods' subnet in the usual installations of Calico, Cilium, flannel and k3s. */
 #define GUESSED_LENGTH_IPV4 16
@@ -52,8 +53,8 @@ struct claimed_link {
 	struct address_list addresses;
 	bool overlaps; /* cluster_plan_add() has found that it may share peers with eth0, in this family */
 	struct link_route router; /* link_router_route() for the family that is planned */
-	struct strlist
-		*answers; /* the plans add the addresses of struct udp_answers; may be NULL */
+	bool takes_default; /* cluster_plan_add() has found that its default route comes before that of eth0 */
+	struct udp_answers *answers; /* the plans add its addresses; may be NULL */
 };
 
 /* For one family, in the order in which the kernel must have them. */
@@ -61,7 +62,10 @@ struct cluster_plan {
 	struct rule_list rules;
 	struct route_list routes;
 	struct ip_prefix pod_address; /* of eth0; none if no link needs a rule for it */
-	bool lacks_rules;             /* answer_plan_add() has left some out */
+	bool has_one_address;         /* eth0 has no other */
+	int eth0;                     /* its index; 0 if no link overlaps with it */
+	uint32_t eth0_group; /* its IFLA_GROUP, which the caller of answer_plan_add() reads */
+	bool lacks_rules;    /* answer_plan_add() has left some out */
 };
 
 /* If false, cluster_plan_add() adds nothing for the link, whatever routes the pod's own network has. */

@@ -17,6 +17,7 @@
 #include "common/manager/routing/answer_plan.h"
 #include "common/manager/origin/link_mark.h"
 #include "common/manager/routing/link_router.h"
+#include "common/manager/routing/direct_peers.h"
 #include "common/manager/routing/link_routes.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/pod_routes.h"
@@ -39,6 +40,44 @@ static int compare_names(const void *a, const void *b)
 {
 	return strcmp(((const struct claimed_link *)a)->info->name,
 		((const struct claimed_link *)b)->info->name);
+}
+
+/* --- the group of eth0 -------------------------------------------------------------------- */
+
+static int read_eth0_group(struct nl *pod, struct cluster_plan *plan, struct err *err)
+{
+	cleanup_link_info struct link_info eth0 = {0};
+
+	if (plan->eth0 && nl_link_get_by_index(pod, plan->eth0, &eth0, err) < 0)
+		return -1;
+	plan->eth0_group = eth0.numbers[LINK_GROUP];
+	return 0;
+}
+
+/* A group that another program has given eth0 stays, and the rules name that one. */
+static bool lacks_eth0_group(const struct cluster_plan *plan)
+{
+	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules)
+		if (rule->suppressed_group == LINK_GROUP_ETH0)
+			return plan->eth0 && plan->eth0_group == 0;
+	return false;
+}
+
+static bool has_eth0_group(const void *ctx UNUSED, const struct link_info *link)
+{
+	return link->numbers[LINK_GROUP] == LINK_GROUP_ETH0;
+}
+
+static int remove_eth0_group(struct nl *pod, struct err *err)
+{
+	cleanup_link_list struct link_list links = {0};
+
+	if (nl_link_find_all(pod, has_eth0_group, NULL, &links, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_info, link, &links)
+		if (nl_link_set_number(pod, link->ifindex, LINK_GROUP, 0, err) < 0)
+			return -1;
+	return 0;
 }
 
 /* --- changing the kernel ------------------------------------------------------------------ */
@@ -183,6 +222,9 @@ static int apply_plan(const struct pod_routing *pod, const struct route_list *pr
 
 	LIST_FOR_EACH (struct link_route, route, &plan->routes)
 		*route = with_own_metric(*route);
+	if (lacks_eth0_group(plan) &&
+		nl_link_set_number(pod->nl, plan->eth0, LINK_GROUP, LINK_GROUP_ETH0, err) < 0)
+		return -1;
 	if ((differs && add_rules(pod->nl, &plan->rules, replaces ? &none : &pod->rules, err) <
 				0) ||
 		add_routes(pod->nl, present, &plan->routes, err) < 0 ||
@@ -201,6 +243,7 @@ static void compare_with_plan(const struct pod_routing *pod, const struct route_
 	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules)
 		if (!has_rule(&pod->rules, rule))
 			LIST_ADD(&to->rules, *rule);
+	to->lacks_group |= lacks_eth0_group(plan);
 	LIST_FOR_EACH (const struct link_rule, rule, &pod->rules)
 		n_present += rule->proto == CLUSTER_PROTO;
 	to->is_disordered |= to->rules.n == n_before && n_present == plan->rules.n &&
@@ -309,7 +352,12 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 		return -1;
 	for (size_t i = 0; rc == 0 && i < links->n; i++)
 		rc = cluster_plan_add(c, pod, &links->v[i], &plan, err);
+	if (rc == 0)
+		rc = read_eth0_group(pod->nl, &plan, err);
 	answer_plan_add(c, pod, links->v, links->n, &plan);
+	LIST_FOR_EACH (const struct claimed_link, link, links)
+		if (link->answers)
+			direct_peers_add(pod, links->v, links->n, &plan, link->answers);
 	if (rc == 0 && lacks)
 		compare_with_plan(pod, &present, &plan, lacks);
 	else if (rc == 0)
@@ -358,24 +406,26 @@ int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a,
 	struct udp_answers **answers, struct err *err)
 {
-	cleanup_strlist struct strlist addresses = {0};
+	struct udp_answers found = {0};
 	struct link_info info = *link->info;
 	struct claimed_link own = *link;
 	int rc = 1;
 
 	info.up = true; /* the caller may have read it before it set the link up */
 	own.info = &info;
-	own.answers = &addresses;
+	own.answers = &found;
 	for (int round = 0; rc > 0 && round < MAX_ROUNDS; round++) {
-		strlist_fini(&addresses);
+		rec_fini(&rec_udp_answers, &found);
 		rc = keep_once(pod, c, &own, a, NULL, err);
 	}
-	if (rc < 0)
+	if (rc < 0) {
+		rec_fini(&rec_udp_answers, &found);
 		return err_wrap(err, "keeping the cluster on the pod's own interface");
+	}
 	if (!*answers)
 		*answers = xcalloc(1, sizeof(**answers));
-	strlist_fini(&(*answers)->addresses);
-	strlist_add_all(&(*answers)->addresses, &addresses);
+	rec_fini(&rec_udp_answers, *answers);
+	**answers = found;
 	return 0;
 }
 
@@ -405,7 +455,8 @@ int link_cluster_clean(struct nl *pod, struct err *err)
 		if (pod_routes_read_planned(
 			    &(struct pod_routing){.nl = pod, .v6 = v6}, true, &routes, err) < 0)
 			return -1;
-	if (delete_other_routes(pod, &routes, &(struct route_list){0}, true, err) < 0)
+	if (delete_other_routes(pod, &routes, &(struct route_list){0}, true, err) < 0 ||
+		remove_eth0_group(pod, err) < 0)
 		return -1;
 	return delete_rules(pod, &ipv4, err) < 0 ? -1 : delete_rules(pod, &ipv6, err);
 }

@@ -16,6 +16,7 @@ struct plan_lacks {
 	struct rule_list rules;
 	struct route_list routes;
 	bool is_disordered; /* it has exactly the plan's rules, but in another order */
+	bool lacks_group;   /* eth0 is not in LINK_GROUP_ETH0 */
 };
 /* Finds what link_cluster_keep() would add now, and changes nothing. */
 int link_cluster_compare(struct nl *pod, const struct link_cluster *c,

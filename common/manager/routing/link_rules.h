@@ -28,6 +28,12 @@
 
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
 
+/* A route with a shorter prefix is a default route, or a part of one: OpenVPN adds ::/3, 2000::/4, 3000::/4 and fc00::/7. */
+static inline uint32_t least_specific_length(bool v6)
+{
+	return (v6 ? 7 : DEFAULT_ROUTE_MAX_LEN) + 1;
+}
+
 static inline uint32_t metric_in_own_table(uint32_t metric)
 {
 	return OWN_TABLE_METRIC + MIN(metric, UINT32_MAX / 2);

@@ -8,7 +8,7 @@ import struct
 
 import pytest
 
-from datagrams import IP_PKTINFO, answer_source, call_from_many, udp_socket
+from datagrams import IP_PKTINFO, answer_source, call_from_many, flows_of, udp_socket
 from filter_node import all_tables, without_nftables
 from lan_node import NETWORK, RANGE6, LanNode, addresses_of, routing_of, way
 from node_builder import Use
@@ -191,6 +191,36 @@ def test_host_of_one_network_calls_the_other_addresses(node, world):
         assert_answers(world.peer, use.pod, use.pod.addresses[0], PEER[0])
 
 
+@pytest.mark.parametrize("by", ["the network", "the pod"])
+def test_answers_stay_on_their_link_if_another_one_has_the_default_route(node, world, by):
+    preferred = {"parameters": {"interface": {"defaultRoute": "Preferred"}}}
+    second = SECOND | {"gateway": PEER[0]} | (preferred if by == "the network" else {})
+    node.start_networks(NETWORK, second)
+    with Use(node, ["lan-0", "iot-0"], None) as use:
+        if by == "the pod":
+            use.pod.ip(f"route replace default via {PEER[0]} dev net2")
+        else:
+            assert way(use.pod, OUTSIDE[0], OWN[0]) == "net1"
+        use.pod.run(
+            "nft",
+            "add table ip own; add chain ip own out { type filter hook postrouting priority 0; }; "
+            f"add rule ip own out oifname net2 ip saddr {OWN[0]} drop",
+        )
+        assert_answers(world.peer, use.pod, OWN[0], OUTSIDE[0])
+
+
+@pytest.mark.parametrize("group", ["default", "7"])
+def test_group_of_eth0_is_as_before_in_the_end(node, world, group):
+    node.start_networks(NETWORK)
+    use = Use(node, "lan-0", None)
+    use.pod = pod = world.pod()
+    pod.ip(f"link set eth0 group {group}")
+    with use:
+        assert router_of(pod) == ROUTER[0]
+        assert_answers(world.peer, pod, OWN[0], OUTSIDE[0])
+    assert pod.links()["eth0"]["group"] == group
+
+
 def test_bound_socket_keeps_services_tunnels_and_hosts_behind_the_pod(node):
     node.start_networks(NETWORK, SECOND, clusterSubnets=list(SERVICES))
     with Use(node, ["lan-0", "iot-0"], None) as use:
@@ -202,7 +232,7 @@ def test_bound_socket_keeps_services_tunnels_and_hosts_behind_the_pod(node):
             "route add 128.0.0.0/1 dev tun0",
         )
         ways = [way(use.pod, to, OWN[0]) for to in (SERVICE[0], "172.31.0.2", PEER[0], OUTSIDE[0])]
-        assert ways == ["eth0", "tun0", "net2", "net1"]
+        assert ways == ["eth0", "tun0", "net2", "tun0"]
 
 
 # --- UDP
@@ -254,7 +284,7 @@ def test_sockets_that_are_bound_keep_their_source(node, world):
 
 
 def test_server_with_pktinfo_keeps_its_sources(node, world):
-    """One client has a request under way to each address."""
+    """One client calls each address in turn, and then has a request under way to both."""
     node.start_networks(NETWORK)
     with (
         Use(node, "lan-0", None) as use,
@@ -262,9 +292,10 @@ def test_server_with_pktinfo_keeps_its_sources(node, world):
         udp_socket(use.pod) as server,
     ):
         server.setsockopt(socket.SOL_IP, IP_PKTINFO, 1)
-        for _ in range(3):
+        both = OWN[0], use.pod.addresses[0]
+        for called in both[:1], both[1:], both, both[::-1], both:
             requests = {}
-            for address in OWN[0], use.pod.addresses[0]:
+            for address in called:
                 caller.sendto(b"?", (address, server.getsockname()[1]))
                 requests[address] = server.recvmsg(1, 64)
             for address, (_, info, _, client) in requests.items():
@@ -294,6 +325,58 @@ def test_full_table_drops_nothing(node, world):
         assert answer_source(known, server, OWN[0]) == OWN[0]
         assert_answers(world.host, use.pod, OWN[0])
         assert_answers(world.host, use.pod, use.pod.addresses[0])
+        found = node.run_statctl("diagnose", f"default/name-of-{use.sandbox['podUID']}")
+        assert found.returncode == 4 and f"65535 UDP clients of {OWN[0]}" in found.stdout
+
+
+@families
+def test_peers_whose_answers_are_right_get_no_entry(node, world, family):
+    node.start_networks(DUAL)
+    with Use(node, "lan-0", None) as use:
+        pod, own = use.pod, OWN[family]
+        pod.ip(f"address replace {OWN[1]}/64 dev net1 nodad")
+        assert_answers(world.host, pod, own)
+        assert_answers(world.pod(), pod, pod.addresses[family])
+        assert_answers(world.peer, pod, pod.addresses[family], OUTSIDE[family])
+        assert_answers(pod, pod, own)
+        assert not any(flows_of(pod).values())
+        assert_answers(world.peer, pod, own, OUTSIDE[family])
+        assert any(flows_of(pod).values())
+
+
+@pytest.mark.slow
+def test_routed_client_is_answered_beside_busy_hosts_of_the_lan(node, world):
+    node.start_networks(NETWORK)
+    with Use(node, "lan-0", None) as use, udp_socket(use.pod, port=1812) as server:
+        for host, address in (world.host, HOST[0]), (world.peer, ROUTER[0]):
+            with host.entered():
+                for port in range(20000, 53000):  # a new port for each query, as resolvers do
+                    with socket.socket(type=socket.SOCK_DGRAM) as client:
+                        client.bind((address, port))
+                        client.sendto(b"?", (OWN[0], 1812))
+                        server.recv(1)
+        with udp_socket(world.peer, 0, OUTSIDE[0]) as client:
+            assert answer_source(client, server, OWN[0]) == OWN[0]
+
+
+def test_stream_keeps_its_source_when_addresses_come_and_go(node, world):
+    def wait_sets(n):
+        wait_for(lambda: sum("called" in name for name in flows_of(use.pod)) == n, 10, "the update")
+
+    node.start_networks(NETWORK)
+    with (
+        Use(node, "lan-0", None) as use,
+        udp_socket(use.pod) as server,
+        udp_socket(world.peer, 0, OUTSIDE[0]) as caller,
+    ):
+        assert answer_source(caller, server, OWN[0]) == OWN[0]
+        for verb, n_sets in ("add", 3), ("delete", 2):
+            use.pod.ip(f"address {verb} 192.0.2.99/24 dev net1")
+            node.restart("statd")
+            use.attach()
+            wait_sets(n_sets)
+            server.sendto(b"!", caller.getsockname())
+            assert caller.recvfrom(1)[1][0] == OWN[0]
 
 
 def test_pod_starts_without_nftables(node, world):

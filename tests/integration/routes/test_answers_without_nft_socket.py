@@ -41,6 +41,10 @@ def test_bound_sockets_keep_their_source(use, world):
         udp_socket(use.pod, 0, OWN[0], 53) as first,
         udp_socket(use.pod, 0, use.pod.addresses[0], 53) as second,
     ):
+        for server in first, second:  # without the option, a first answer is needed
+            assert (
+                answer_source(caller, server, *server.getsockname()[:1]) == server.getsockname()[0]
+            )
         for order in [(first, second), (second, first)] * 2:
             for server in first, second:
                 caller.sendto(b"?", server.getsockname())

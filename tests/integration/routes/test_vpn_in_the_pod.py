@@ -1,83 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A VPN with the routes of OpenVPN gets the pod's own traffic, and the LAN gets the answers.
-
-A veth pair stands for the tunnel. OUTSIDE exists twice: behind the router, and behind the tunnel.
-"""
+"""A VPN with the routes of OpenVPN gets the pod's own traffic, and the LAN gets the answers."""
 
 import contextlib
-import select
 import socket
+import struct
 
 import pytest
 
-from datagrams import answer_source, udp_socket
+from datagrams import answer_source, flows_of, udp_socket
 from lan_node import NETWORK, LanNode, pod_named
-from nsfd import Netns
-from procs import patient
-from world import LAN_SUBNETS, OUTSIDE, ROUTER, configure
+from procs import patient, wait_for
+from vpn import OWN, connection_to, first_to_receive, listen, start_vpn, talk, tcp_socket, tcp_spy
+from world import LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK, reaches
 
 pytestmark = pytest.mark.needs_root
 
-OWN = ("192.0.2.200", "2001:db8:1::200")
 IPV6 = {"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1], "gateway": ROUTER[1]}
-FAMILIES = socket.AF_INET, socket.AF_INET6
 PORTS = 6881, 51820  # outside and inside the range from which the kernel chooses
-TUNNEL_MACS = "02:00:00:00:66:01", "02:00:00:00:66:02"
+families = pytest.mark.parametrize("family", [0, 1], ids=["IPv4", "IPv6"])
 
 
 @pytest.fixture
-def pod(procs, rundir, world):
-    node = LanNode(procs, rundir, world)
+def node(procs, rundir, world):
+    return LanNode(procs, rundir, world)
+
+
+@pytest.fixture
+def pod(node):
     node.start_networks(NETWORK | {"gateway": ROUTER[0], "ranges": [IPV6]})
     with pod_named(node, "vpn") as use:
         use.pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=2")
         use.pod.ip(f"address replace {OWN[1]}/64 dev net1 nodad")
         yield use.pod
-
-
-def start_vpn(world, pod):
-    """Returns the far end."""
-    far = world.enter_context(Netns())
-    near_mac, far_mac = TUNNEL_MACS
-    configure(
-        pod,
-        f"link add tun0 address {near_mac} type veth peer tun0 address {far_mac} netns {far.path}",
-        "link set tun0 up",
-        "address add 10.66.0.2/32 dev tun0",
-        *(f"neighbor add {address} lladdr {far_mac} dev tun0" for address in OUTSIDE),
-        *(f"route add {part} dev tun0" for part in ("0.0.0.0/1", "128.0.0.0/1", "2000::/4")),
-    )
-    configure(
-        far,
-        "link set lo up",
-        "link set tun0 up",
-        f"address add {OUTSIDE[0]} dev tun0",
-        f"address add {OUTSIDE[1]} dev tun0 nodad",
-        *(f"neighbor add {address} lladdr {near_mac} dev tun0" for address in OWN),
-        *(f"route add {address} dev tun0" for address in OWN),
-        "link show tun0",
-    )
-    pod.ip("link show tun0")
-    return far
-
-
-def first_to_receive(*sockets):
-    ready, _, _ = select.select(sockets, [], [], patient(1))
-    return ready[0] if ready else None
-
-
-def tcp_socket(namespace, family, address, port=0):
-    with namespace.entered():
-        made = socket.socket(FAMILIES[family])
-    made.settimeout(patient(1))
-    made.bind((address, port))
-    return made
-
-
-def talk(one, other):
-    for sender, receiver in (one, other), (other, one):
-        sender.send(b"?")
-        assert receiver.recv(1) == b"?"
 
 
 def check_own_udp(world, pod, far, family, port):
@@ -164,3 +118,111 @@ def test_firewall_of_the_pod_sees_no_mark(world, pod):
         "add rule inet own out meta mark != 0 drop",
     )
     check_own_udp(world, pod, start_vpn(world, pod), 0, PORTS[0])
+
+
+def test_ping_of_a_routed_client_is_answered(world, pod):
+    start_vpn(world, pod)
+    for own, client in zip(OWN, OUTSIDE, strict=True):
+        world.peer.ip(f"route add {own} dev {LAN} src {client}")
+        assert reaches(world.peer, own)
+
+
+# --- what the pod remembers
+
+
+def update(node, pod):
+    """The node gets an address of the LAN, which changes the pod's rules and its nftables."""
+    node.host.ip(f"address add 192.0.2.77/32 dev {UPLINK}")
+    wait_for(lambda: "192.0.2.77" in pod.run("nft", "list", "ruleset"), 10, "the update")
+
+
+def add_address(node, pod):
+    wait_for(lambda: not node.rows()[0].get("InspectionDue"), 20, "the watch of the addresses")
+    pod.ip("address add 192.0.2.99/24 dev net1")
+    wait_for(lambda: "192.0.2.99" in pod.run("nft", "list", "ruleset"), 10, "the update")
+
+
+@pytest.mark.parametrize("change", [update, pytest.param(add_address, marks=pytest.mark.slow)])
+def test_connections_keep_their_ways_over_an_update(node, world, pod, change):
+    """Each port has a client with one address on both sides. The server speaks first."""
+    far = start_vpn(world, pod)
+    with contextlib.ExitStack() as stack:
+        listeners = [stack.enter_context(listen(pod, *at)) for at in enumerate(PORTS)]
+        connections = [
+            stack.enter_context(connection_to(listener, side))
+            for listener in listeners
+            for side in (far, world.peer)
+        ]
+        change(node, pod)
+        for client, server in connections:
+            talk(server, client)
+
+
+def forget_all(pod):
+    for name in flows_of(pod):
+        pod.run("nft", f"flush set inet netclaim {name}")
+
+
+@families
+@pytest.mark.parametrize("lose", [forget_all, lambda pod: pod.run("nft", "flush ruleset")])
+def test_lost_state_leaves_data_in_the_tunnel(world, pod, family, lose):
+    far = start_vpn(world, pod)
+    with (
+        tcp_spy(world.peer, family) as lan,
+        listen(pod, family, 80) as listener,
+        connection_to(listener, far) as (client, server),
+    ):
+        lose(pod)
+        server.send(b"private")
+        assert first_to_receive(lan, client) is client
+
+
+def test_syn_from_the_lan_does_not_move_a_tunnelled_connection(world, pod):
+    far = start_vpn(world, pod)
+    with listen(pod, 0, 80) as listener, connection_to(listener, far) as (client, server):
+        with tcp_socket(world.peer, 0, *client.getsockname()) as twin:
+            twin.setblocking(False)
+            twin.connect_ex(server.getsockname())
+            wait_for(lambda: flows_of(pod)["inbound-ipv4"], 5, "the SYN")
+        talk(server, client)
+
+
+def test_udp_request_from_the_tunnel_is_answered_there(world, pod):
+    far = start_vpn(world, pod)
+    with (
+        udp_socket(pod, port=53) as server,
+        udp_socket(world.peer, 0, OUTSIDE[0], 7000) as outside,
+        udp_socket(far, 0, OUTSIDE[0], 7000) as tunnelled,
+    ):
+        for caller in tunnelled, outside, tunnelled:
+            assert answer_source(caller, server, OWN[0]) == OWN[0]
+
+
+@pytest.mark.parametrize("end", ["close", "reset"])
+def test_only_an_open_connection_is_remembered_for_days(world, pod, end):
+    def expires_s():
+        (seconds,) = flows_of(pod)["accepted-ipv4"].values()
+        return seconds
+
+    start_vpn(world, pod)
+    with listen(pod, 0, 80) as listener, connection_to(listener, world.peer) as (client, server):
+        assert expires_s() > 4 * 24 * 3600
+        if end == "reset":
+            client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+        else:
+            server.close()
+            assert client.recv(1) == b""
+        client.close()
+        wait_for(lambda: "ESTAB" not in pod.run("ss", "-t"), 5, "the end of the connection")
+    assert expires_s() <= 180
+
+
+@pytest.mark.slow
+def test_full_set_moves_no_flow_out_of_the_tunnel(node, world, pod):
+    far = start_vpn(world, pod)
+    for own_port in 6000, 6001:
+        with udp_socket(pod, 0, OWN[0], own_port) as busy:
+            for port in range(10_000, 43_000):
+                busy.sendto(b"", (OUTSIDE[0], port))
+    check_own_udp(world, pod, far, 0, PORTS[0])
+    assert "maximum of 65535 flows" in node.run_statctl("diagnose", "vpn").stdout

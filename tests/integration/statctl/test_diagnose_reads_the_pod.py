@@ -183,7 +183,7 @@ def test_route_that_was_added_again_by_hand_is_no_difference(node):
 
 def test_table_of_an_earlier_release_is_set_again(node):
     with web(node) as use:
-        use.pod.run("nft", "rename chain inet netclaim correct-answers correct-source")
+        use.pod.run("nft", "rename chain inet netclaim corrected correct-answers")
         assert "nftables" in checks_of(node)
         node.change_spec()
         use.attach()
