@@ -96,8 +96,11 @@ def is_product(path):
     return path.relative_to(ROOT).parts[0] in ("common", *programs())
 
 
+KERNEL_MODULES = {ROOT / "tests/vm/netdevsim_split.c"}  # they compile only within the kernel's tree
+
+
 def c_files(files, wanted=lambda path: True):
-    return [str(path.relative_to(ROOT)) for path in files if path.suffix == ".c" and wanted(path)]
+    return [str(path.relative_to(ROOT)) for path in files if path.suffix == ".c" and path not in KERNEL_MODULES and wanted(path)]
 
 
 def cache():
