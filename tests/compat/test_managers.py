@@ -276,10 +276,12 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
 
 
 def without_origins(records):
-    """Later releases add where each address came from, which 0.5.0 ignores."""
+    """Later releases add each address's origin and direct peers, which earlier ones ignore."""
     for record in records.values():
         for device in record["devices"]:
             device["Config"]["learnt"].pop("addresses", None)
+            for added in "direct", "due":
+                device["Answers"].pop(added, None)
     return records
 
 

@@ -65,6 +65,8 @@ def placeholders_of(links):
         names[str(ANSWER_TABLES + link["ifindex"])] = f"<answers of {name}>"
         for address in link["addr_info"]:
             names[address["local"]] = f"<{address['family']} {address['scope']} of {name}>"
+            of_calls = f"called-{address['local'].replace(':', '.')}"  # a set of nftables
+            names[of_calls] = names[f"@{of_calls}"] = f"<calls to {names[address['local']]}>"
             if name == "eth0":  # hostAccess takes this for the subnet of the node's pods
                 own = ipaddress.ip_network(address["local"])
                 names[str(own.supernet(8))] = f"<{address['family']} pods beside eth0>"

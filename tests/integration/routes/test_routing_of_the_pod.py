@@ -45,6 +45,7 @@ VPN_CLIENTS = {
     "halves": ("route add 0.0.0.0/1 dev tun0", "route add 128.0.0.0/1 dev tun0"),
 }
 RTMGRP_LINK = 1
+MARK_ANSWER = 0x40000000
 
 
 @pytest.fixture
@@ -144,7 +145,8 @@ def test_ipv6_routes_of_openvpn_take_no_answers(node, world):
         parts = "::/3", "2000::/4", "3000::/4", "fc00::/7"
         configure(use.pod, *TUNNEL, *(f"route add {part} dev tun0" for part in parts))
         for client in OUTSIDE[1], "fd00:9::7":
-            assert (way(use.pod, client), way(use.pod, client, OWN[1])) == ("tun0", "net1")
+            assert way(use.pod, client, OWN[1]) == "tun0"
+            assert way(use.pod, client, f"{OWN[1]} mark {MARK_ANSWER}") == "net1"
 
 
 @pytest.mark.parametrize("state", ["stale", "failed", "incomplete"])
