@@ -5,7 +5,9 @@ netclaim has no signal for "all changes are applied". So a pod may differ until 
 twin is replaced meanwhile, in case it has started before netclaim knew of the last change.
 """
 
+import ipaddress
 import json
+import re
 import time
 
 from twin_reach import reach_of
@@ -18,10 +20,24 @@ COMPARISONS = ("settings", "routing", "sysctls", "nftables")
 FIRST_SILENCE, LAST_SILENCE = 0.05, 0.4  # seconds after which a probe counts as unanswered
 
 
+def is_outside_its_range(scene, row, problem):
+    """A running pod keeps such an address, and is rightly marked."""
+    named = re.search(r"network (\w+) no longer has the address ([\d.]+)/", problem["message"])
+    if not named or not any(own.startswith(f"{named[2]}/") for own in row["Addresses"]):
+        return False
+    first, last = map(ipaddress.ip_address, scene.networks[named[1]]["range"].split("-"))
+    return not first <= ipaddress.ip_address(named[2]) <= last
+
+
 def problems_of(scene, pod):
     rows = scene.rows_of(pod)
     lines = [f"{row['DeviceName']} is {row['State']}" for row in rows if row["State"] != "attached"]
-    return lines + [f"{p['kind']}: {p['message']}" for row in rows for p in row.get("Problems", ())]
+    return lines + [
+        f"{problem['kind']}: {problem['message']}"
+        for row in rows
+        for problem in row.get("Problems", ())
+        if not is_outside_its_range(scene, row, problem)
+    ]
 
 
 def look(scene, pod, twin, silence):
