@@ -118,6 +118,8 @@ def start(node, network, functions):
     pod, container = node.lab.pod(claim.name, uid), None
     if network.endswith("-dpdk"):
         container = Container(pod, "app", answer["devices"][0]["cdi_device_ids"])
+    # a slow attach goes on after the runtime has started the sandbox
+    wait_for(lambda: "ips" in claim.status[0]["networkData"], 60, "the claim's addresses")
     address = claim.status[0]["networkData"]["ips"][0].partition("/")[0]
     return Workload(network, functions, claim, pod, container, pod.netns(), address)
 
