@@ -120,12 +120,32 @@ static int add_rules(struct nl *pod, const struct rule_list *rules,
 	return 0;
 }
 
+static int delete_rules_of_kind(
+	struct nl *pod, const struct link_rule *rules, size_t n, bool to_main, struct err *err)
+{
+	ARRAY_FOR_EACH (const struct link_rule, rule, rules, n)
+		if (rule->proto == CLUSTER_PROTO && (rule->table == RT_TABLE_MAIN) == to_main &&
+			nl_rule_del(pod, rule, err) < 0 && err->kind != ERR_NOT_FOUND)
+			return -1;
+	return 0;
+}
+
+/* The last rule of a source takes all that the main table has not taken. Left alone, it would also take a tunnel's
+ * packets, so the rules for the main table go after it. The reverse order would not do, because the kernel deletes the
+ * first rule that has the given selectors, even if it has more. */
 static int delete_rules(struct nl *pod, const struct rule_list *rules, struct err *err)
 {
-	LIST_FOR_EACH (const struct link_rule, rule, rules)
-		if (rule->proto == CLUSTER_PROTO && nl_rule_del(pod, rule, err) < 0 &&
-			err->kind != ERR_NOT_FOUND)
+	for (size_t first = 0, end = 1; end <= rules->n; end++) {
+		const struct link_rule *last = &rules->v[end - 1];
+
+		if (end < rules->n &&
+			(last->table == RT_TABLE_MAIN || last->destination.bits || last->mask))
+			continue;
+		if (delete_rules_of_kind(pod, rules->v + first, end - first, false, err) < 0 ||
+			delete_rules_of_kind(pod, rules->v + first, end - first, true, err) < 0)
 			return -1;
+		first = end;
+	}
 	return 0;
 }
 

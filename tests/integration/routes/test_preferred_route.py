@@ -68,7 +68,7 @@ def test_pod_sets_its_own_default_route(node, world, commands):
     with pod_named(node, "web") as use:
         set_defaults(use.pod, COMMANDS[commands], HOST)
         for family in 0, 1:
-            assert next_hop(use.pod, OUTSIDE[family]) == ("net1", HOST[family])
+            assert source_seen(use.pod, world.host, OUTSIDE[family]) == OWN[family]
             assert source_seen(use.pod, world.node, NODE[family]) == use.pod.addresses[family]
 
 
