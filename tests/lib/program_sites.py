@@ -137,8 +137,7 @@ class NetclaimSite(Site):
 
     def verify(self, check):
         self.verify_now(check, "after the start")
-        self.node.restart(*self.node.daemons)
-        self._report_sandboxes()
+        self.restart()
         self.verify_now(check, "after a restart of the daemons")
         if "subnet" in self.network:
             self.change_routes()
@@ -146,6 +145,10 @@ class NetclaimSite(Site):
             self.change_mtu()
         self.verify_now(check, "after a change of the network")
         assert kinds(self.node) == []
+
+    def restart(self):
+        self.node.restart(*self.node.daemons)
+        self._report_sandboxes()
 
     def _report_sandboxes(self):
         """As nrihookd does after each start of statd."""
