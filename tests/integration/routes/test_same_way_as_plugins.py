@@ -366,9 +366,15 @@ def test_tunnel_keeps_its_packets_while_netclaim_replaces_the_rules(procs, world
         assert links == {"tun0"}
 
 
-@pytest.mark.xfail(strict=True, raises=AssertionError, reason="the link's table takes the packet")
-def test_nothing_leaves_after_a_tunnel_has_taken_the_default_route_with_it(procs, world):
-    """In IPv6 the kernel then chooses a source for an unbound socket, and looks again."""
-    with NetclaimSite(procs, world) as site, Sender(site.pod()) as sender:
-        sender.change(1, ["route replace default dev tun0", "link del tun0"])
-        assert sender.ways(1, [Probe("tcp", 0, "", OUTSIDE[1], 0)]) == [Way(None)]
+@pytest.mark.parametrize("routing", [PLAIN, PREFERRED])
+def test_unreachable_route_stops_all_packets_when_the_tunnel_ends(procs, world, routing):
+    """The advice of docs/applications.md."""
+    with NetclaimSite(procs, world) as site, Sender(site.pod(routing)) as sender:
+        for family in 0, 1:
+            guard = "route add unreachable default metric 5000"
+            sender.change(family, ["route replace default dev tun0", guard])
+        sender.pod.ip("link del tun0")
+        for family in 0, 1:
+            for source in "", sender.pod.lan[family], sender.pod.addresses[family]:
+                probe = Probe("tcp", 0, source, OUTSIDE[family], 0)
+                assert sender.ways(family, [probe]) == [Way(None)], probe
