@@ -1692,8 +1692,8 @@ seconds after the pod has got the interface. The claim's status does not list su
 
 If a UDP server listens on all addresses, netclaim sets the source of its answer to the address to which the client
 sent its last request. The nftables table _netclaim_ in the pod does that. It leaves out the loopback, and the clients for
-which the kernel chooses the right address by the routes of netclaim and of the cluster's network. Routes that the pod adds
-do not change that choice of clients. A source that the server sets by IP\_PKTINFO is not
+which the kernel chooses the right address by the routes of netclaim and of the cluster's network. If a route that the pod
+has added leads such a client to another interface, the answer gets that interface's address. A source that the server sets by IP\_PKTINFO is not
 changed, except if a client sends its first requests to two addresses at once from one port.
 For each of up to 48 addresses, the pod remembers 65535 clients, until 180 seconds after their last packet.
 Answers to further clients get the source that the kernel chooses, and *statctl diagnose* reports that.
@@ -1792,12 +1792,12 @@ _neighbors[].proxy_ (boolean)
 
 ## What stays on eth0
 
-In this section, eth0 means the interface of the pod's own default route, whatever its name is. If a claimed interface
+In this section, eth0 means the interface to which the cluster's network has given the default route, whatever its name is. If a claimed interface
 is in a subnet of the node (with _spec.nodesViaEth0_, of any node), or has routes or a router, netclaim adds routing
 rules that keep the following packets on eth0.
 An _unbound_ socket is a socket that is bound neither to the claimed interface nor to its address.
 
-- Packets from the address of eth0.
+- Packets from the address of eth0, unless a route of the pod leads them into a tunnel.
 - Packets of unbound sockets to the node, as described below, for up to 200 node addresses in each family. These
   packets and the packets of the first item use the table 2110000000.
 - Packets of unbound sockets to _spec.clusterSubnets_ and to the subnets of the cluster's ServiceCIDR objects. If a rule

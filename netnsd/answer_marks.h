@@ -8,7 +8,7 @@
 /* Adds the sets and the chain STEER, and begins both base chains. After these rules the base chains see only UDP, and
  * the input also the first packet of a TCP connection. `priority` is that of the chain LEAVING. */
 void answer_marks_begin(struct answer_rules *r, int priority);
-/* For the first packets that arrive, and the UDP packets of flows that the pod has not sent. */
+/* Adds the rules that fill `inbound`. They must come after the rule that accepts the flows in `sent`. */
 void answer_marks_record(const struct answer_rules *r);
-/* For all packets that get so far in the chain ARRIVING. */
+/* Adds the rule that removes a flow from `inbound` if it arrives by another link. */
 void answer_marks_forget_tunnelled(const struct answer_rules *r);

@@ -102,7 +102,7 @@ PARTS_OF(learnt_fields){
 			"for a VF: neither its class nor its claim sets the VLAN")),
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, has_router_metric, "routerMetric", REC_OPTIONAL,
-			"ra_defrtr_metric is behind a preferred route with the ordinary metric")),
+			"the link's ra_defrtr_metric is higher than the metric of its preferred route")),
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, awaits_gateway, "awaitsGateway", REC_OPTIONAL,
 			"defaultRoute is Preferred, and the network has no gateway for that route yet")),

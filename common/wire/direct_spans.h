@@ -8,7 +8,7 @@
 
 #define MAX_DIRECT_SPANS 8 /* of one address; a packet is compared with each */
 
-/* Of more spans, the largest ones count. */
+/* Stores the MAX_DIRECT_SPANS largest spans of the set. */
 void udp_answers_set_direct(
 	struct udp_answers *a, const char *address, const struct ip_set *peers);
 struct ip_set udp_answers_direct(const struct udp_answers *a, const char *address);

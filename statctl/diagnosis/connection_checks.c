@@ -214,7 +214,7 @@ static void blame_stray_answers(const struct diagnosis *d, const struct way *out
 	else if (lacks_route && is_plain(d))
 		report_bad(d->report, "route",
 			unless_explained(d,
-				"add the client's subnet to the network, as in routes: [{destination: SUBNET, viaRouter: true}], or remove interface.plain"),
+				"add the client's subnet to the network, as in routes: [{destination: SUBNET, gateway: ROUTER}], or remove interface.plain"),
 			"%s is in another subnet, and with interface.plain the pod has no routing rule that sends the answers by %s",
 			PEER(d), d->row->pod_if_name);
 	else if (lacks_route && !has_router)
@@ -322,6 +322,10 @@ static void check_outbound_route(const struct diagnosis *d)
 			"set hostAccess: true in a macvlan network, or remove interface.plain",
 			"%s is the pod's own node. With interface.plain its packets leave by %s, and a macvlan or ipvlan cannot reach its parent",
 			PEER(d), d->row->pod_if_name);
+	else if (w->out->role.v == ROLE_OWN && w->out->gateway && w->is_in_cluster.v)
+		report_unchecked(d->report, "route",
+			"%s is an address of the cluster, but packets to it leave by %s through %s. If the pod has set its own default route, it needs a route to the cluster through eth0",
+			PEER(d), d->row->pod_if_name, w->out->gateway);
 	else if (w->out->role.v == ROLE_OWN)
 		check_own_way(d, w->out, "packets to");
 	else

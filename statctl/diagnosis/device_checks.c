@@ -438,11 +438,11 @@ static void check_flow_sets(const struct diagnosis *d, const struct netns_findin
 	if (n->crowded_address && !is_harmless)
 		report_bad(d->report, "nftables",
 			"bind the server to that address, or have it set its source with IP_PKTINFO",
-			"the pod remembers the maximum of 65535 UDP clients of %s, so a server that listens on all addresses answers further clients from a wrong address",
+			"the pod's set for the UDP clients of %s is full, so a server that listens on all addresses answers further clients from a wrong address",
 			n->crowded_address);
 	else if (n->crowded_address || n->has_full_flow_set.v)
 		strlist_add(&d->report->hints,
-			"The pod remembers the maximum of 65535 flows with hosts behind the router. If a VPN in the pod has the default route, further clients behind the router get no answer.");
+			"The pod's set for flows with hosts behind the router is full. If a VPN in the pod has the default route, further clients behind the router get no answer.");
 }
 
 static void check_description(const struct diagnosis *d)

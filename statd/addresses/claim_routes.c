@@ -450,7 +450,7 @@ static bool prefers_default_route(const struct device_config *config)
 	return config_interface(config)->default_route.v == DEFAULT_ROUTE_PREFERRED;
 }
 
-/* Older releases gave a link no borrowed gateway. An update of netclaim must not move a running pod's connections
+/* Older releases did not use borrowed_gateway(). An update of netclaim must not move a running pod's connections
  * to it, so a pod of such a release, which lacks awaits_gateway, gets no preferred default route from it. */
 static bool keeps_old_default(const struct address_source *source,
 	const struct device_config *before, const struct device_config *config, bool v6)

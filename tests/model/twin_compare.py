@@ -23,7 +23,7 @@ FIRST_SILENCE, LAST_SILENCE = 0.05, 0.4  # seconds after which a probe counts as
 def is_outside_its_range(scene, row, problem):
     """A running pod keeps such an address, and is rightly marked."""
     named = re.search(r"network (\w+) no longer has the address ([\d.]+)/", problem["message"])
-    if not named or not any(own.startswith(f"{named[2]}/") for own in row["Addresses"]):
+    if not named or f'"{named[2]}/' not in json.dumps(row["Config"]):
         return False
     first, last = map(ipaddress.ip_address, scene.networks[named[1]]["range"].split("-"))
     return not first <= ipaddress.ip_address(named[2]) <= last

@@ -162,6 +162,28 @@ static int describe_routes(const struct comparison *c, struct route_list *ret, s
 	return 0;
 }
 
+static bool is_default_of_program(const void *ctx UNUSED, const struct link_route *route)
+{
+	return ip_prefix_is_default(&route->destination) && route->proto != LINK_PROTO &&
+	       route->proto != RTPROT_RA;
+}
+
+/* A program may replace a preferred route by one that does not lead through eth0. */
+static bool is_replaced(const struct comparison *c, const struct link_route *missing)
+{
+	const struct route_filter filter = {ip_prefix_family(&missing->destination),
+		.table = RT_TABLE_MAIN, .match = is_default_of_program};
+	cleanup_route_list struct route_list defaults = {0};
+	cleanup_link_info struct link_info link = {0};
+	struct err ignored;
+
+	return config_interface(c->config)->default_route.v == DEFAULT_ROUTE_PREFERRED &&
+	       ip_prefix_is_default(&missing->destination) && missing->table == RT_TABLE_MAIN &&
+	       nl_route_find(c->k->pod, &filter, &defaults, &ignored) == 0 && defaults.n > 0 &&
+	       nl_link_get_by_index(c->k->pod, defaults.v[0].ifindex, &link, &ignored) == 0 &&
+	       link.numbers[LINK_GROUP] != LINK_GROUP_ETH0;
+}
+
 /* Routes of other protocols are read last, and only if a route is still missing: a routing daemon may have added very
  * many. A user who adds a deleted route again with ip(8) gives it such a protocol. */
 static int compare_routes(const struct comparison *c, struct err *err)
@@ -187,7 +209,8 @@ static int compare_routes(const struct comparison *c, struct err *err)
 		missing.n = n;
 	}
 	LIST_FOR_EACH (const struct link_route, route, &missing)
-		add_missing_route(c, route);
+		if (!is_replaced(c, route))
+			add_missing_route(c, route);
 	return 0;
 }
 

@@ -66,7 +66,7 @@ static void add_eth0(const struct cluster_plan *plan, struct choice_list *to)
 					     rule->ip_proto ? none : source});
 }
 
-/* Longer prefixes override shorter ones. Of two choices with one length, the one against the address counts. */
+/* Longer prefixes override shorter ones. A peer for which two prefixes of one length name different sources is left out. */
 static struct ip_set peers_of(
 	const struct choice_list *choices, const struct ip_prefix *address)
 {

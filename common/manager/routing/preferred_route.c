@@ -38,7 +38,7 @@ enum role {
 	ROLE_FALLBACK, /* another route that netclaim has added */
 	ROLE_DEMOTED,
 	ROLE_OF_POD,
-	ROLE_OTHER, /* a half, or a route that was advertised on a claimed link */
+	ROLE_OTHER, /* a route such as ::/1, or one advertised on a claimed link */
 };
 
 struct ranked_route {
@@ -148,8 +148,8 @@ static enum role role_of(struct nl *pod, const struct link_route *route,
 	return route->proto == LINK_PROTO ? ROLE_FALLBACK : role_of_foreign(pod, route, copies);
 }
 
-/* A route of eth0 beside its demoted twin was left by a kill if step 1 has put a route in front of it, or could not.
- * Otherwise the pod has chosen the same gateway. */
+/* eth0's route can exist twice, once demoted. Either a kill has interrupted step 2, or the pod has added a route with
+ * the same gateway. After a kill, the preferred route comes first, unless step 1 has found no lower metric in IPv6. */
 static void find_lookalikes(struct defaults *d)
 {
 	LIST_FOR_EACH (struct ranked_route, entry, d) {

@@ -326,7 +326,7 @@ def test_full_table_drops_nothing(node, world):
         assert_answers(world.host, use.pod, OWN[0])
         assert_answers(world.host, use.pod, use.pod.addresses[0])
         found = node.run_statctl("diagnose", f"default/name-of-{use.sandbox['podUID']}")
-        assert found.returncode == 4 and f"65535 UDP clients of {OWN[0]}" in found.stdout
+        assert found.returncode == 4 and f"UDP clients of {OWN[0]} is full" in found.stdout
 
 
 @families

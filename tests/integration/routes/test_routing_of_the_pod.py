@@ -20,6 +20,7 @@ from world import (
     NODE,
     OUTSIDE,
     ROUTER,
+    SERVICE,
     SERVICES,
     UPLINK,
     World,
@@ -209,6 +210,21 @@ def test_default_route_of_the_pod_does_not_replace_the_gateway(node):
         )
         cause_update(node, use)
         assert next_hop(use.pod, f"{OUTSIDE[0]} from {OWN[0]}") == ("net1", ROUTER[0])
+
+
+def test_diagnose_accepts_a_replaced_preferred_route_but_no_deleted_one(node):
+    with web(node, having(ROUTED, defaultRoute="Preferred")) as use:
+        use.pod.ip(f"route replace default via {HOST[0]}")
+        assert "No fault was found" in node.statctl("diagnose", "web")
+        use.pod.ip("route delete default")
+        assert "lacks the route 'default via" in node.run_statctl("diagnose", "web").stdout
+
+
+def test_diagnose_names_a_default_route_of_the_pod_that_takes_the_cluster(node):
+    with web(node, ROUTED, clusterSubnets=list(SERVICES)) as use:
+        use.pod.ip(f"route replace default via {HOST[0]}")
+        found = node.run_statctl("diagnose", "web", "to", SERVICE[0]).stdout
+        assert "needs a route to the cluster" in " ".join(found.split())
 
 
 def test_routes_and_rules_with_netclaims_protocol_stay(node):

@@ -225,4 +225,4 @@ def test_full_set_moves_no_flow_out_of_the_tunnel(node, world, pod):
             for port in range(10_000, 43_000):
                 busy.sendto(b"", (OUTSIDE[0], port))
     check_own_udp(world, pod, far, 0, PORTS[0])
-    assert "maximum of 65535 flows" in node.run_statctl("diagnose", "vpn").stdout
+    assert "behind the router is full" in node.run_statctl("diagnose", "vpn").stdout
