@@ -181,6 +181,8 @@ RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
 		"address -> the link whose multicasts and broadcasts are answered from it"),
 	REC_STRMAP(struct udp_answers, direct, "direct", REC_OPTIONAL, MAX_ANSWER_ADDRESSES, NULL,
 		"address -> spans of peers, separated by commas, whose answers have it without help"),
+	REC_INT(struct udp_answers, revision, "revision", REC_OPTIONAL, 0, MAX_ANY_INT,
+		"of a pod's allocations, the one with the highest revision has the valid field direct"),
 	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
 		"the rules in the sandbox may differ from this list"));
 

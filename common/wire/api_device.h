@@ -190,6 +190,8 @@ struct udp_answers {
 	struct strmap
 		links; /* in a request: address -> the link whose multicasts are answered from it */
 	struct strmap direct; /* address -> the peers whose answers have it without help */
+	struct rec_int
+		revision; /* in an allocation: of a pod's rows, the one with the highest has the valid `direct` */
 	struct rec_bool
 		is_due; /* in an allocation: netnsd has not confirmed these addresses yet */
 };

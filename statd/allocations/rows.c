@@ -225,19 +225,6 @@ void row_set_link(struct alloc_row *row, const struct link_place *link)
 	rec_copy(&rec_link_place, row->link, link);
 }
 
-void row_want_answers(struct alloc_row *row, const struct udp_answers *wanted)
-{
-	if (row->answers ? strlist_has_same(&row->answers->addresses, &wanted->addresses) &&
-				   strmap_equal(&row->answers->direct, &wanted->direct)
-			 : wanted->addresses.n == 0)
-		return;
-	if (!row->answers)
-		row->answers = xcalloc(1, sizeof(*row->answers));
-	rec_fini(&rec_udp_answers, row->answers);
-	rec_copy(&rec_udp_answers, row->answers, wanted);
-	row->answers->is_due = (struct rec_bool){true, true};
-}
-
 void row_drop_answers(struct alloc_row *row)
 {
 	if (row->answers)

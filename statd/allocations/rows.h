@@ -67,8 +67,6 @@ void row_set_prepared(struct alloc_row *row, const struct device *device);
 void row_set_pod(
 	struct alloc_row *row, const char *uid, const char *name);       /* name may be NULL */
 void row_set_link(struct alloc_row *row, const struct link_place *link); /* NULL: none */
-/* Sets row->answers, which become due if the addresses differ. */
-void row_want_answers(struct alloc_row *row, const struct udp_answers *wanted);
 void row_drop_answers(struct alloc_row *row);
 /* Sets the sandbox and the device's name in it; NULL for both: none. */
 void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *if_name);

@@ -11,20 +11,6 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
-#include "common/wire/direct_spans.h"
-
-/* Several rows may name the address of eth0. A peer is direct only if it is so for each of them. */
-static void add_address(
-	const struct udp_answers *from, const char *address, struct udp_answers *to)
-{
-	cleanup_ip_set struct ip_set own = udp_answers_direct(from, address),
-				     earlier = udp_answers_direct(to, address),
-				     both = ip_set_common(&own, &earlier);
-
-	udp_answers_set_direct(
-		to, address, strlist_has(&to->addresses, address) ? &both : &own);
-	strlist_add_once(&to->addresses, address);
-}
 
 /* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
  * family is used instead. */
@@ -39,7 +25,7 @@ static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
 		return;
 	}
 	for (size_t i = 0; i < row->answers->addresses.n; i++)
-		add_address(row->answers, row->answers->addresses.v[i], to);
+		strlist_add_once(&to->addresses, row->answers->addresses.v[i]);
 	for (size_t i = 0; is_source_only && i < row->addresses.n; i++) {
 		const struct ip_prefix ip = ip_prefix_from(row->addresses.v[i]);
 
@@ -50,11 +36,51 @@ static void add_answers_of(const struct alloc_row *row, struct udp_answers *to)
 	}
 }
 
+/* Each link changes the direct peers of the others. So a manager reports those of the whole pod, and the last report counts.
+ * NULL: the pod's table has no address. */
+static const struct udp_answers *last_report(const struct statd *s, const char *sandbox_id)
+{
+	const struct udp_answers *last = NULL;
+	bool has_address = false;
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id) {
+		if (!row->answers)
+			continue;
+		has_address |= row->answers->addresses.n > 0;
+		if (!last || row->answers->revision.v > last->revision.v)
+			last = row->answers;
+	}
+	return has_address ? last : NULL;
+}
+
+void answers_want(
+	const struct statd *s, struct alloc_row *row, const struct udp_answers *wanted)
+{
+	static const struct udp_answers none;
+	const struct udp_answers *last = last_report(s, row->sandbox_id),
+				 *own = row->answers ? row->answers : &none;
+	const int64_t revision = MAX(own->revision.v, last ? last->revision.v : 0) + 1;
+
+	if (strlist_has_same(&own->addresses, &wanted->addresses) &&
+		(last ? strmap_equal(&last->direct, &wanted->direct)
+		      : wanted->addresses.n == 0))
+		return;
+	if (!row->answers)
+		row->answers = xcalloc(1, sizeof(*row->answers));
+	rec_fini(&rec_udp_answers, row->answers);
+	rec_copy(&rec_udp_answers, row->answers, wanted);
+	row->answers->revision = (struct rec_int){revision, true};
+	row->answers->is_due = (struct rec_bool){true, true};
+}
+
 struct udp_answers answers_of_sandbox(
 	const struct statd *s, const char *sandbox_id, const struct alloc_row *without)
 {
+	const struct udp_answers *last = last_report(s, sandbox_id);
 	struct udp_answers all = {0};
 
+	for (size_t i = 0; last && i < last->direct.n; i++)
+		strmap_set(&all.direct, last->direct.v[i].key, last->direct.v[i].value);
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id)
 		if (row != without && row->answers)
 			add_answers_of(row, &all);
@@ -91,7 +117,7 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 	}
 	if (!err)
 		row.answers->is_due = (struct rec_bool){0};
-	if (!err && row.answers->addresses.n == 0)
+	if (!err && row.answers->addresses.n == 0 && !last_report(g->s, row.sandbox_id))
 		row_drop_answers(&row);
 	(void)allocation_put(g, a, &row);
 	a->due &= ~DUE(STEP_ANSWERS);

@@ -128,7 +128,7 @@ static void take_answer(struct goal *g, struct allocation *a,
 	if (is_down)
 		lease_see_new_link(a, &row);
 	if (r->answers)
-		row_want_answers(&row, r->answers);
+		answers_want(g->s, &row, r->answers);
 	is_other = take_device(&row, r);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);

@@ -46,7 +46,8 @@ static void on_tables_verified(struct goal *g, struct allocation *a, const struc
 void step_tables(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const bool has_answers = row->answers && !row->answers->is_due.v;
+	const bool has_answers =
+		row->answers && row->answers->addresses.n > 0 && !row->answers->is_due.v;
 	char member[BOND_NAME_SIZE];
 	const struct netns_verify request = {
 		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,

@@ -125,3 +125,6 @@ struct netns_guard guard_request(const struct statd *s, const struct alloc_row *
 /* The addresses of all rows in the sandbox, sorted. `without` may be NULL. Free the result with rec_fini(). */
 struct udp_answers answers_of_sandbox(
 	const struct statd *s, const char *sandbox_id, const struct alloc_row *without);
+/* Takes a manager's report into a row that has its sandbox, and marks the step as due if the pod's table must change. */
+void answers_want(
+	const struct statd *s, struct alloc_row *row, const struct udp_answers *wanted);

@@ -280,7 +280,7 @@ def without_origins(records):
     for record in records.values():
         for device in record["devices"]:
             device["Config"]["learnt"].pop("addresses", None)
-            for added in "direct", "due":
+            for added in "direct", "revision", "due":
                 device["Answers"].pop(added, None)
     return records
 

@@ -88,6 +88,15 @@ static struct ip_set peers_of(
 	return peers;
 }
 
+static void add_address(const struct choice_list *choices, const struct ip_prefix *address,
+	struct udp_answers *to)
+{
+	cleanup_ip_set struct ip_set peers = peers_of(choices, address);
+
+	if (address->bits && peers.n > 0 && to->direct.n < MAX_ANSWER_ADDRESSES)
+		udp_answers_set_direct(to, ip_address_text(address).s, &peers);
+}
+
 void direct_peers_add(const struct pod_routing *pod, const struct claimed_link *links,
 	size_t n_links, const struct cluster_plan *plan, struct udp_answers *to)
 {
@@ -99,14 +108,10 @@ void direct_peers_add(const struct pod_routing *pod, const struct claimed_link *
 	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
 		add_link(pod, link, &choices);
 	add_eth0(plan, &choices);
-	for (size_t i = 0; i < to->addresses.n; i++) {
-		const struct ip_prefix address = ip_prefix_from(to->addresses.v[i]);
-
-		if (ip_prefix_is_v6(&address) == pod->v6) {
-			cleanup_ip_set struct ip_set peers = peers_of(&choices, &address);
-
-			udp_answers_set_direct(to, to->addresses.v[i], &peers);
-		}
-	}
+	add_address(&choices, &plan->pod_address, to);
+	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
+		for (size_t i = 0; i < MIN(link->addresses.n, MAX_LINK_ADDRESSES); i++)
+			if (ip_prefix_is_v6(&link->addresses.v[i].local) == pod->v6)
+				add_address(&choices, &link->addresses.v[i].local, to);
 	choice_list_fini(&choices);
 }

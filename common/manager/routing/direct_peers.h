@@ -9,6 +9,6 @@
 
 #include "common/manager/routing/cluster_plan.h"
 
-/* Fills to->direct for the addresses of this family. The plan must be complete. */
+/* Fills to->direct for all addresses of this family in the pod, also those of other links. The plan must be complete. */
 void direct_peers_add(const struct pod_routing *pod, const struct claimed_link *links,
 	size_t n_links, const struct cluster_plan *plan, struct udp_answers *to);

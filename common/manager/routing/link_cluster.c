@@ -54,13 +54,18 @@ static int read_eth0_group(struct nl *pod, struct cluster_plan *plan, struct err
 	return 0;
 }
 
+static bool names_eth0_group(const struct rule_list *rules)
+{
+	LIST_FOR_EACH (const struct link_rule, rule, rules)
+		if (rule->suppressed_group == LINK_GROUP_ETH0)
+			return true;
+	return false;
+}
+
 /* A group that another program has given eth0 stays, and the rules name that one. */
 static bool lacks_eth0_group(const struct cluster_plan *plan)
 {
-	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules)
-		if (rule->suppressed_group == LINK_GROUP_ETH0)
-			return plan->eth0 && plan->eth0_group == 0;
-	return false;
+	return plan->eth0 && plan->eth0_group == 0 && names_eth0_group(&plan->rules);
 }
 
 static bool has_eth0_group(const void *ctx UNUSED, const struct link_info *link)
@@ -281,7 +286,8 @@ static void compare_with_plan(const struct pod_routing *pod, const struct route_
 struct pod_links {
 	struct claimed_link *v; /* sorted by name, so that each manager makes the same plan */
 	size_t n;
-	bool is_whole;  /* no claimed link with routes is missing */
+	bool is_whole;    /* no claimed link with routes is missing */
+	bool needs_group; /* a plan has a rule for the group of eth0 */
 	bool has_rules; /* the parameters of a link have rules, or had some before this change */
 };
 
@@ -361,7 +367,7 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 }
 
 static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
-	const struct pod_links *links, struct plan_lacks *lacks, struct err *err)
+	struct pod_links *links, struct plan_lacks *lacks, struct err *err)
 {
 	cleanup_route_list struct route_list present = {0};
 	struct cluster_plan plan = {0};
@@ -378,6 +384,7 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 	LIST_FOR_EACH (const struct claimed_link, link, links)
 		if (link->answers)
 			direct_peers_add(pod, links->v, links->n, &plan, link->answers);
+	links->needs_group |= names_eth0_group(&plan.rules);
 	if (rc == 0 && lacks)
 		compare_with_plan(pod, &present, &plan, lacks);
 	else if (rc == 0)
@@ -412,6 +419,9 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 		pod.rules = v6 ? ipv6 : ipv4;
 		rc |= keep_family(c, &pod, &links, lacks, err);
 	}
+	if (rc > 0 && !links.needs_group &&
+		(names_eth0_group(&ipv4) || names_eth0_group(&ipv6)))
+		rc |= remove_eth0_group(nl, err);
 	LIST_FOR_EACH (struct claimed_link, link, &links) {
 		neighbor_list_fini(&link->neighbors);
 		address_list_fini(&link->addresses);

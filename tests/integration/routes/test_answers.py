@@ -266,6 +266,23 @@ def test_client_moves_to_an_address_that_has_no_rules(node, world):
         use.pod.run("sh", "-c", "nft list ruleset | nft --check --file -")
 
 
+def test_host_of_a_later_network_without_rules_calls_eth0(node, world):
+    node.start_networks(NETWORK, SECOND)
+    use, second = node.use("lan-0"), node.use("iot-0", {"podIfName": "net2"})
+    second.claim.object["status"]["reservedFor"] = use.claim.object["status"]["reservedFor"]
+    second.claim.write()
+    second.prepare()
+    with use:
+        assert_answers(world.peer, use.pod, use.pod.addresses[0], PEER[0])
+        node.change_spec(
+            networks=[NETWORK, SECOND | {"routes": [{"destination": f"{OUTSIDE[0]}/32"}]}]
+        )
+        use.attach()
+        wait_for(lambda: OUTSIDE[0] in use.pod.run("nft", "list", "ruleset"), 10, "the update")
+        assert_answers(world.peer, use.pod, use.pod.addresses[0], OUTSIDE[0])
+    second.unprepare()
+
+
 def test_sockets_that_are_bound_keep_their_source(node, world):
     node.start_networks(NETWORK)
     with (
