@@ -519,7 +519,7 @@ def test_functions_that_are_made_anew(procs, rundir, functions):
         kept, gone = (cycle.hold(functions()[pf, index], 1001, "sriov0") for index in (0, 6))
         for held in (kept, gone):
             cycle.prepare(held)
-        with cycle.node.daemons["dmgr-sriov"].paused():  # it would create all VFs again while the PF has none
+        with cycle.node.daemons["dmgr-sriov"].paused():  # so that it never sees the PF without VFs
             sriovlib.set_count(pf, 3)
         wait_for(lambda: len(cycle.node.slice_devices()) == VFS + 3, 20, "what there is now")
         wait_for(lambda: vlan_of(pf, 0) == 1001, 20, "the repair")
@@ -535,7 +535,7 @@ def test_functions_that_are_made_anew(procs, rundir, functions):
 
 
 def test_functions_that_vanish_from_the_pods(procs, rundir, functions):
-    """dmgr-sriov creates them again. Their claims end as usual, and the new ones can be claimed."""
+    """An administrator removes them, and creates them again. Their claims end as usual, and the new ones can be claimed."""
     pfs = sriovlib.pfs()
     with contextlib.closing(Cycle(procs, rundir)) as cycle:
         wait_links(functions)
@@ -546,6 +546,9 @@ def test_functions_that_vanish_from_the_pods(procs, rundir, functions):
             cycle.attach(held)
         for pf, held in zip(pfs, pods):
             sriovlib.set_count(pf, 0)
+            advice = f"echo {VFS} > /sys/bus/pci/devices/{pf}/sriov_numvfs"
+            wait_for(lambda advice=advice: any(advice in note for note in cycle.node.status()["notes"]), 6, "the note")
+            sriovlib.set_count(pf, VFS)
             wait_for(lambda held=held: "sriov0" in held.netns.ip("-br", "link"), 60, "the repair")
             assert len(sriovlib.vfs_of(pf)) == VFS and vlan_of(pf, 0) == 1001
         for held in pods:
