@@ -138,8 +138,10 @@ void fallbacks_update(struct world *w)
 
 json_t *row_encode_source(const struct row *row)
 {
-	return json_sprintf(
-		"%s/%" PRId64, row_cluster_config(row)->name, row->owner->generation);
+	const struct config *owner = row->owner;
+
+	return json_sprintf("%s/%" PRId64, (owner->origin ? owner->origin : owner)->name,
+		owner->generation);
 }
 
 void row_read_source(struct row *row, const char *text)

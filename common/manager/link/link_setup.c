@@ -479,12 +479,20 @@ bool link_setup_is_complete(const struct link_info *link)
 	return link->up && !(end && strcmp(end, LINK_MARK_UNFINISHED) == 0);
 }
 
-/* Whether there are settings that only a link has which is up. A link that was lost may have left rules. */
+/* A link that needs no rule still changes which peers the pod's other links must help. One that was lost may have left rules. */
+static bool needs_plan(const struct link_setup *s)
+{
+	LIST_FOR_EACH (const struct other_link, other, &s->a->others)
+		if (link_cluster_is_touched(&s->cluster, other->config))
+			return true;
+	return link_cluster_is_touched(&s->cluster, s->config) || (s->cluster.node && s->a->allocation->view);
+}
+
+/* Whether there are settings that only a link has which is up. */
 static bool has_routing(const struct link_setup *s)
 {
 	return s->config->routes.n || s->config->rules.n || s->config->neighbors.n ||
-	       config_routes_by_source(s->config) || link_cluster_is_touched(&s->cluster, s->config) ||
-	       (s->of_node && s->of_node->n > 0) || (s->cluster.node && s->a->allocation->view) ||
+	       config_routes_by_source(s->config) || needs_plan(s) || (s->of_node && s->of_node->n > 0) ||
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
 
@@ -579,7 +587,7 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
 		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
 		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
-		((link_cluster_is_touched(&s->cluster, s->config) || s->a->allocation->view) && keep_cluster(s, link, err) < 0))
+		(needs_plan(s) && keep_cluster(s, link, err) < 0))
 		return -1;
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
 }

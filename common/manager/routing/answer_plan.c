@@ -266,6 +266,12 @@ static void route_bound_sockets(const struct answering *k, uint32_t table)
 	want_answer_rule(k, rule);
 }
 
+bool answer_plan_has_link(const struct claimed_link *link)
+{
+	return link->router.gateway.bits || link->overlaps ||
+	       config_interface(link->config)->source_routing_only.v;
+}
+
 static void plan_answers(const struct answering *k)
 {
 	const struct claimed_link *link = k->link;
@@ -275,7 +281,7 @@ static void plan_answers(const struct answering *k)
 	const struct link_route through_node = route_through_node(k);
 	size_t n = 0;
 
-	if (!link->router.gateway.bits && !is_source_only && !link->overlaps)
+	if (!answer_plan_has_link(link))
 		return;
 	if (through_node.gateway.bits)
 		answer_through_node(k, through_node);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/routing/direct_peers.h"
 
+#include "common/manager/routing/answer_plan.h"
 #include "common/manager/routing/link_rules.h"
 #include "common/wire/direct_spans.h"
 
@@ -45,7 +46,8 @@ static void add_link(
 			ip_prefix_is_v6(&route->destination) != pod->v6 ||
 			ip_prefix_is_default(&route->destination))
 			continue;
-		if (route->destination.length >= least_specific_length(pod->v6))
+		if (route->destination.length >= least_specific_length(pod->v6) &&
+			!ip_prefix_is_link_local(&route->destination))
 			choice.source = source_of(link, route);
 		LIST_ADD(to, choice);
 	}
@@ -101,10 +103,15 @@ void direct_peers_add(const struct pod_routing *pod, const struct claimed_link *
 	size_t n_links, const struct cluster_plan *plan, struct udp_answers *to)
 {
 	struct choice_list choices = {0};
+	bool is_needed = false;
 
-	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
+	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links) {
 		if (link->config->rules.n > 0) /* they may lead any packet anywhere */
 			return;
+		is_needed |= answer_plan_has_link(link);
+	}
+	if (!is_needed)
+		return;
 	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links)
 		add_link(pod, link, &choices);
 	add_eth0(plan, &choices);

@@ -266,21 +266,17 @@ def test_client_moves_to_an_address_that_has_no_rules(node, world):
         use.pod.run("sh", "-c", "nft list ruleset | nft --check --file -")
 
 
-def test_host_of_a_later_network_without_rules_calls_eth0(node, world):
-    node.start_networks(NETWORK, SECOND)
-    use, second = node.use("lan-0"), node.use("iot-0", {"podIfName": "net2"})
-    second.claim.object["status"]["reservedFor"] = use.claim.object["status"]["reservedFor"]
-    second.claim.write()
-    second.prepare()
-    with use:
+@pytest.mark.parametrize("name", ["iot", "zone"], ids=["attached first", "attached last"])
+def test_host_of_a_network_without_rules_calls_eth0(node, world, name):
+    second = SECOND | {"name": name}
+    node.start_networks(NETWORK, second)
+    with Use(node, sorted(["lan-0", f"{name}-0"]), None) as use:
         assert_answers(world.peer, use.pod, use.pod.addresses[0], PEER[0])
-        node.change_spec(
-            networks=[NETWORK, SECOND | {"routes": [{"destination": f"{OUTSIDE[0]}/32"}]}]
-        )
+        routes = [{"destination": f"{OUTSIDE[0]}/32"}]
+        node.change_spec(networks=[NETWORK, second | {"routes": routes}])
         use.attach()
         wait_for(lambda: OUTSIDE[0] in use.pod.run("nft", "list", "ruleset"), 10, "the update")
         assert_answers(world.peer, use.pod, use.pod.addresses[0], OUTSIDE[0])
-    second.unprepare()
 
 
 def test_sockets_that_are_bound_keep_their_source(node, world):
