@@ -277,10 +277,11 @@ int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *
 		cleanup_ip_set struct ip_set direct =
 			udp_answers_direct(wanted, wanted->addresses.v[i]);
 
-		LIST_ADD(&r.addresses, (struct pod_address){.ip = ip,
-					       .family = &r.families[is_v6],
-					       .direct = {is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4,
-						       ip_set_of_family(&direct, is_v6)}});
+		LIST_ADD(&r.addresses,
+			(struct pod_address){.ip = ip,
+				.family = &r.families[is_v6],
+				.direct = {.type = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4,
+					.keys = ip_set_of_family(&direct, is_v6)}});
 	}
 	rc = commit_table(&r, &wanted->links, err);
 	LIST_FOR_EACH (struct pod_address, a, &r.addresses)
