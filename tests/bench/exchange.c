@@ -35,8 +35,14 @@ static int exchange(int client, int server, struct sockaddr_in *to)
 	struct mmsghdr out[BATCH], in[BATCH];
 
 	for (int i = 0; i < BATCH; i++) {
-		out[i] = (struct mmsghdr){.msg_hdr = {to, sizeof(*to), &part, 1}};
-		in[i] = (struct mmsghdr){.msg_hdr = {&from[i], sizeof(*from), &part, 1}};
+		out[i] = (struct mmsghdr){.msg_hdr = {.msg_name = to,
+						  .msg_namelen = sizeof(*to),
+						  .msg_iov = &part,
+						  .msg_iovlen = 1}};
+		in[i] = (struct mmsghdr){.msg_hdr = {.msg_name = &from[i],
+						 .msg_namelen = sizeof(*from),
+						 .msg_iov = &part,
+						 .msg_iovlen = 1}};
 	}
 	for (int i = 0; i < BATCHES; i++)
 		if (sendmmsg(client, out, BATCH, 0) != BATCH ||

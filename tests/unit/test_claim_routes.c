@@ -448,7 +448,8 @@ struct inputs {
 static void inputs_init(struct inputs *in, const char *pool, const char *offer,
 	const char *link, const char *addresses)
 {
-	*in = (struct inputs){.source = {pool ? &in->pool : NULL, offer ? &in->offer : NULL}};
+	*in = (struct inputs){.source = {.pool = pool ? &in->pool : NULL,
+				      .offer = offer ? &in->offer : NULL}};
 	if (pool)
 		rec_of(&rec_address_pool, pool, &in->pool);
 	if (offer)
