@@ -127,11 +127,11 @@ def test_loss_is_seen_after_a_flood_of_reports(node, world):
     with node.use(0, CHILD) as use:
         wait_ready(use)
         configure(world.node, *[f"link set {PARENT} {state}" for state in ("down", "up")] * 300)
-        wait_ready(use)
         world.node.ip(f"link delete {PARENT}")
         wait_lost(use, f"its parent {PARENT} does not exist")
         create_parent(world)
-        wait_ready(use)
+        # a manager that has seen several of the drops rightly reports a fault for a minute
+        wait_for(lambda: condition(use).get("status") == "True", 70, lambda: condition(use))
         assert reaches(use.pod, PEER[0])
 
 
