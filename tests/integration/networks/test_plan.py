@@ -12,7 +12,7 @@ import mprpc
 import small_kernel
 from lan_node import LanNode
 from planning_node import BRIDGE, JUMBO, SMALL, UNPLUGGED, PlanningNode, config_of
-from procs import BUILD, STATD_USER, children_of, wait_for
+from procs import BUILD, STATD_USER, children_of, paths_held_by, wait_for
 from world import LAN_SUBNETS, ROUTER, UPLINK, configure
 from world_node import FUNCTIONS, PORT, PORT_ADDRESS
 
@@ -129,15 +129,18 @@ def test_example_sends_no_packet_and_leaves_no_namespace(node, world):
         return link["stats64"]["rx"]["packets"]
 
     node.host.run("sysctl", "-w", f"net.ipv6.conf.{JUMBO}.disable_ipv6=1")  # the node's own packets
-    before, descriptors = received(), []
+    before = received()
     node.start(LAN | {"parent": JUMBO, "gateway": ROUTER[0]}, {"name": "last", "mtu": 9000})
     node.wait_unavailable("last")
     assert (node.why_unavailable("lan"), received()) == (None, before)
-    for process in node.daemons.values():
-        directory = f"/proc/{process.pid}/fd"
-        descriptors += [os.readlink(f"{directory}/{name}") for name in os.listdir(directory)]
     own = os.readlink(f"/proc/{node.running('netnsd').pid}/ns/net")
-    assert {name for name in descriptors if name.startswith("net:")} <= {own}
+
+    def foreign_namespaces():
+        held = {name for process in node.daemons.values() for name in paths_held_by(process.pid)}
+        return {name for name in held if name.startswith("net:")} - {own}
+
+    # a daemon may still be closing the namespace of the last example pod
+    wait_for(lambda: not foreign_namespaces(), 10, "the end of the example pods")
 
 
 def test_plan_leaves_the_links_of_the_running_manager(node, procs):
