@@ -179,3 +179,13 @@ def adapter_node(simulation, procs, rundir, world):
     yield AdapterNode(procs, rundir, world, simulation)
     procs.finish()  # while their system calls are answered
     procs.all.clear()
+
+
+@pytest.fixture
+def host():
+    """A booted host under systemd with netclaim installed, and its LAN: lib/booted_host.py."""
+    from booted_host import Host
+    with Host() as made:
+        made.install_files()
+        made.boot()
+        yield made

@@ -6,6 +6,7 @@ with a tmpfs on top, where netclaim is installed; nothing that runs there change
     node.run("systemctl", "start", "netclaim.target")
     node.close()
 """
+import contextlib
 import json
 import os
 import subprocess
@@ -22,7 +23,7 @@ group=$0/cgroup/netclaim-test-$$
 mkdir "$group"
 echo $$ >"$group/cgroup.procs"
 status=0
-unshare --cgroup --pid --ipc --uts --net --mount --fork --kill-child sh -ec "$INSIDE" "$0" "$@" || status=$?
+unshare --cgroup --pid --ipc --uts --mount --fork --kill-child sh -ec "$INSIDE" "$0" "$@" || status=$?
 echo $$ >"$0/cgroup/cgroup.procs"
 find "$group" -depth -type d -exec rmdir {} +
 exit $status
@@ -31,10 +32,19 @@ exit $status
 # Of this machine's services only the journal runs: others would configure its kernel.
 INSIDE = r"""
 root=$0/root
-mount -t tmpfs -o mode=755 tmpfs "$0/memory"
-mkdir "$0/memory/upper" "$0/memory/work"
-mount -t overlay -o "lowerdir=$SYSTEM,upperdir=$0/memory/upper,workdir=$0/memory/work" overlay "$root"
-cp -a "$0/installed/." "$root"
+disk=$0/disk
+[ -n "$KEEPS_DISK" ] || mount -t tmpfs -o mode=755 tmpfs "$disk"
+first_boot=$([ -d "$disk/upper" ] || echo yes)
+mkdir -p -m 755 "$disk/upper"
+# volatile: or each boot's end would wait for all unwritten data of this machine
+mount -t overlay -o "lowerdir=$SYSTEM,upperdir=$disk/upper,workdir=$(mktemp -d -p "$disk"),index=off,volatile" overlay "$root"
+if [ -n "$first_boot" ]; then
+	rm -rf "$root"/etc/systemd/system/* "$root/etc/fstab"
+	rm -f "$root/usr/sbin/policy-rc.d" # may forbid starting services
+	rm -f "$root/var/lib/man-db/auto-update" # or dpkg has all manual pages of this machine indexed
+	find "$root"/usr/lib/systemd/system/*.wants ! -type d ! -name 'systemd-journald*' -delete
+	cp -a "$0/installed/." "$root"
+fi
 for directory in run tmp dev; do mount -t tmpfs -o mode=755 tmpfs "$root/$directory"; done
 for project; do
 	mkdir -p "$root$project"
@@ -46,17 +56,13 @@ mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
 mkdir "$root/dev/pts" "$root/dev/shm" "$root/run/old"
 ln -s pts/ptmx "$root/dev/ptmx"
 for device in null zero full random urandom tty; do cp -a "/dev/$device" "$root/dev/"; done
-rm -rf "$root"/etc/systemd/system/* "$root/etc/fstab"
-rm -f "$root/usr/sbin/policy-rc.d" # may forbid starting services
-rm -f "$root/var/lib/man-db/auto-update" # or dpkg has all manual pages of this machine indexed
-find "$root"/usr/lib/systemd/system/*.wants ! -type d ! -name 'systemd-journald*' -delete
 ip link set lo up
 cd "$root"
 pivot_root . run/old
 umount -l run/old
 mount --make-rshared / # as on a node
 exec env -i container=netclaim PATH=/usr/sbin:/usr/bin:/sbin:/bin \
-	/usr/lib/systemd/systemd --unit=basic.target --log-target=journal >/dev/null 2>&1
+	/usr/lib/systemd/systemd --unit="$TARGET" --log-target=journal >/dev/null 2>&1
 """
 
 
@@ -72,22 +78,32 @@ def configure(etc):
 
 
 class SystemdNode:
-    def __init__(self, directory, system="/"):
-        """directory/installed: the files of netclaim. system: the root directory of the operating system."""
-        for name in ("cgroup", "memory", "root"):
-            (directory / name).mkdir()
+    def __init__(self, directory, system="/", netns=None, keeps_disk=False):
+        """directory/installed: the files of netclaim. system: the root directory of the operating system.
+        netns: the node's network namespace, by default a new one.
+        keeps_disk: the next node in this directory has this one's files. It starts its enabled units, and they are not waited for."""
+        for name in ("cgroup", "disk", "root"):
+            (directory / name).mkdir(exist_ok=True)
+        argv = ["unshare", "--mount", *([] if netns else ["--net"]), "sh", "-ec", OUTSIDE, directory, ROOT, procs_module.BUILD]
+        settings = {"SYSTEM": str(system), "KEEPS_DISK": "yes" if keeps_disk else "",
+                    "TARGET": "multi-user.target" if keeps_disk else "basic.target"}
         self.outside = subprocess.Popen(  # pylint: disable=consider-using-with
-            ["unshare", "--mount", "sh", "-ec", OUTSIDE, directory, ROOT, procs_module.BUILD],
-            env={**os.environ, "INSIDE": INSIDE, "SYSTEM": str(system)}, start_new_session=True)
+            netns.inside(*argv) if netns else argv, env={**os.environ, "INSIDE": INSIDE, **settings}, start_new_session=True)
         self.pid = wait_for(self._first_process, 10, "systemd")
-        wait_for(lambda: self.run("systemctl", "is-system-running", check=False) == "running\n", 30, "the node's being up")
+        question, answer = (["is-active", "basic.target"], "active\n") if keeps_disk else (["is-system-running"], "running\n")
+        try:
+            wait_for(lambda: self.run("systemctl", *question, check=False) == answer, 30, "the node's being up")
+        except BaseException:
+            self.close()
+            raise
 
     def _first_process(self):
         assert self.outside.poll() is None, "the node ended"
         for child in procs_module.children_of(self.outside.pid):
             for first in procs_module.children_of(child):
-                if os.readlink(f"/proc/{first}/exe").endswith("/systemd"):
-                    return first
+                with contextlib.suppress(FileNotFoundError):  # a command that has ended
+                    if os.readlink(f"/proc/{first}/exe").endswith("/systemd"):
+                        return first
         return None
 
     def command(self, *argv):
@@ -111,5 +127,7 @@ class SystemdNode:
 
     def close(self):
         """As a power failure. Leaves nothing."""
-        os.kill(self.pid, 9)
+        if self.outside.poll() is None:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(self.pid, 9)
         self.outside.wait(30)
