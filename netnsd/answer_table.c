@@ -241,25 +241,26 @@ static void drop_lone_address(struct answer_rules *r)
 /* Tries to keep the sets of the present table, and to do without CONFIG_NFT_SOCKET, before it gives up either. */
 static int commit_table(struct answer_rules *r, const struct strmap *links, struct err *err)
 {
-	const int exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
-	const bool is_earlier = exists > 0 && (nft_has_chain(r->nft, "correct-answers") ||
-						      nft_has_chain(r->nft, "correct-source"));
+	int exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
 
 	if (exists < 0 || find_links(r, err) < 0)
 		return -1;
 	drop_lone_address(r);
-	for (int attempt = 0; attempt < 4; attempt++) {
-		const bool keeps_sets = attempt < 2 && r->addresses.n > 0;
+	for (int attempt = 0; attempt < 4 && exists >= 0; attempt++) {
+		const bool keeps_flows = exists > 0 && attempt < 2 && r->addresses.n > 0;
+		const bool is_earlier =
+			keeps_flows && (nft_has_chain(r->nft, "correct-answers") ||
+					       nft_has_chain(r->nft, "correct-source"));
 
-		if ((keeps_sets ? nft_begin_update(r->nft, NFPROTO_INET, CORRECTED, err)
-				: nft_begin(r->nft, NFPROTO_INET, NULL, err)) < 0)
-			return -1;
+		nft_begin_opened(
+			r->nft, exists, keeps_flows && nft_has_chain(r->nft, CORRECTED));
 		if (r->addresses.n > 0)
 			add_rules(r, links, attempt % 2 ? ALL_SOCKETS : WILDCARD_SOCKETS);
-		if (keeps_sets && is_earlier)
+		if (is_earlier)
 			answer_takeover_add(r);
 		if (nft_commit(r->nft, "CONFIG_NF_TABLES_INET", err) == 0)
 			return 0;
+		exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
 	}
 	return -1;
 }

@@ -165,18 +165,6 @@ int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err
 	return 1;
 }
 
-int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err)
-{
-	const int rc = nft_open(ret, family, link, err);
-
-	if (rc < 0)
-		return -1;
-	message_end(ret, nftnl_batch_begin(batch_end(ret), ++ret->n_messages));
-	if (rc > 0)
-		put_table(ret, NFT_MSG_DELTABLE, 0);
-	return 0;
-}
-
 static void delete_rules(struct nft *nft)
 {
 	struct nftnl_rule *all = allocated(nftnl_rule_alloc());
@@ -188,19 +176,23 @@ static void delete_rules(struct nft *nft)
 	nftnl_rule_free(all);
 }
 
-int nft_begin_update(struct nft *ret, uint16_t family, const char *chain, struct err *err)
+void nft_begin_opened(struct nft *nft, bool exists, bool keeps_sets)
 {
-	const int rc = nft_open(ret, family, NULL, err);
+	nft->is_update = keeps_sets && query_set_names(nft->family, nft->table, &nft->old_sets);
+	message_end(nft, nftnl_batch_begin(batch_end(nft), ++nft->n_messages));
+	if (nft->is_update)
+		delete_rules(nft);
+	else if (exists)
+		put_table(nft, NFT_MSG_DELTABLE, 0);
+}
 
-	if (rc < 0)
+int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err)
+{
+	const int exists = nft_open(ret, family, link, err);
+
+	if (exists < 0)
 		return -1;
-	ret->is_update = rc > 0 && nft_has_chain(ret, chain) &&
-			 query_set_names(ret->family, ret->table, &ret->old_sets);
-	message_end(ret, nftnl_batch_begin(batch_end(ret), ++ret->n_messages));
-	if (ret->is_update)
-		delete_rules(ret);
-	else if (rc > 0)
-		put_table(ret, NFT_MSG_DELTABLE, 0);
+	nft_begin_opened(ret, exists, false);
 	return 0;
 }
 

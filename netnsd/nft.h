@@ -67,9 +67,9 @@ int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err
 bool nft_has_chain(struct nft *nft, const char *name);
 /* As nft_open(); the transaction then begins by deleting that table. */
 int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
-/* For the table of the whole pod. If it has this chain, only its rules are deleted: flow sets that are added again keep
- * their keys. The transaction fails if the pod has changed the table's chains or sets. */
-int nft_begin_update(struct nft *ret, uint16_t family, const char *chain, struct err *err);
+/* The same after nft_open(). With keeps_sets only the rules of the existing table are deleted: flow sets that are added
+ * again keep their keys. That transaction fails if the pod has changed the table's chains or sets. */
+void nft_begin_opened(struct nft *nft, bool exists, bool keeps_sets);
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
  * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err);
