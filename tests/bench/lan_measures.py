@@ -95,7 +95,7 @@ def life_with_sandbox(node):
 
 
 def life_by_plugins(node):
-    """Nanoseconds of ADD and DEL of Debian's macvlan with host-local, in the same pod."""
+    """Nanoseconds of ADD and DEL of Debian's macvlan with host-local."""
     ipam = {"type": "host-local", "dataDir": str(node.directory / "cni"), "ranges": [[LAN]]}
     network = {"cniVersion": "1.0.0", "name": "lan", "master": PARENT, "ipam": ipam}
     variables = {"CONTAINERID": "bench", "NETNS": str(node.pod), "IFNAME": "net1", "PATH": PLUGINS}
@@ -115,6 +115,15 @@ def life_by_plugins(node):
     return took | {"DEL": call("DEL")}
 
 
+def in_new_pod(node, life):
+    """In a pod that has had an interface before, netclaim would only update its nftables rules."""
+    node.pod = node.netns("pod")
+    add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
+    took = life(node)
+    node.end_netns(node.pod)
+    return took
+
+
 def plugins(report, chosen):
     network = {"name": "lan", "parent": PARENT, "subnet": LAN["subnet"], "range": "192.0.2.200-239"}
     with parent_on_lan(), Node(directory=chosen.dir, build=procs.BUILD) as node:
@@ -122,10 +131,9 @@ def plugins(report, chosen):
         node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
         node.daemon_names = daemons_with("dmgr-macvlan")
         node.start()
-        node.pod = node.netns("pod")
-        add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
         lives = [
-            life_by_plugins(node) | life_with_sandbox(node) for _ in range(min(chosen.reps, 100))
+            in_new_pod(node, life_by_plugins) | in_new_pod(node, life_with_sandbox)
+            for _ in range(min(chosen.reps, 100))
         ]
 
     def rows_of(command, together, *calls):
