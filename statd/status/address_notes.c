@@ -72,12 +72,48 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 	}
 }
 
+static bool has_address_near(
+	const struct alloc_row *row, const struct ip_prefix *gateway, const char **other)
+{
+	LIST_FOR_EACH (const struct address_option, option,
+		&config_interface(row->config)->addresses) {
+		if (option->address->prefix.bits != gateway->bits)
+			continue;
+		if (ip_prefix_has(&option->address->prefix, gateway))
+			return true;
+		*other = option->address->text;
+	}
+	return false;
+}
+
+/* A network may have several subnets, so one pod that cannot use the gateway proves no mistake. */
+static void note_unused_gateway(
+	const struct statd *s, const struct pool *pool, const char *text, struct strlist *to)
+{
+	const struct ip_prefix gateway = ip_prefix_from(text);
+	const char *other = NULL;
+
+	if (ip_prefix_is_link_local(&gateway))
+		return;
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		if (str_equal(row->logical_pool, pool->name) &&
+			has_address_near(row, &gateway, &other))
+			return;
+	if (other)
+		strlist_printf(to,
+			"%s: no pod uses its gateway %s, because that is not in the subnet of their addresses, such as %s; correct the gateway or the addresses",
+			pool_title(pool).s, text, other);
+}
+
 void address_notes(const struct statd *s, struct strlist *to)
 {
 	const struct address_pool_list *pools = &s->config.spec.address_pools;
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		note_pool(&pools->pools.v[i], &s->address_turns.taken, to);
+	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools)
+		for (size_t i = 0; i < pool->gateways.n; i++)
+			note_unused_gateway(s, pool, pool->gateways.v[i], to);
 	note_duplicates(s, to);
 }
 

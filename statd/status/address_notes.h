@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The notes of `statctl status` on addresses that are skipped, or that two interfaces have. */
+/* The notes of `statctl status` on addresses that are skipped or that two interfaces have, and on gateways that no pod can use. */
 
 #include "statd/node/node.h"
 

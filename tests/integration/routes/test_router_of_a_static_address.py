@@ -121,6 +121,18 @@ def test_gateway_is_added_changed_and_removed_under_a_running_pod(node, source):
         assert not kinds(node)
 
 
+def test_gateway_outside_the_subnet_of_all_pods_is_reported(node):
+    node.start_networks(BARE | {"gateway": "10.9.0.1"})
+    assert "gateway" not in node.notes()
+    with with_ips(node) as use:
+        assert not is_answered(node, use)
+        assert "network lan: no pod uses its gateway 10.9.0.1" in node.notes()
+        assert ADDRESSES[0] in node.notes()
+        change(node, use, BARE | GATEWAY)
+        assert_cured(node, use)
+        assert "gateway" not in node.notes()
+
+
 def test_gateway_of_a_route_is_not_taken_for_the_router(node):
     ipam = {"type": "static", "routes": [{"dst": "10.9.0.0/24", "gw": PEER[0]}]}
     (network,) = Converted(
