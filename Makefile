@@ -348,6 +348,8 @@ demo-cluster:
 # --- installation --------------------------------------------------------------------------------
 
 SERVICES := $(notdir $(wildcard systemd/*.service))
+TARGETS := $(notdir $(wildcard systemd/*.target))
+UNIT_SCRIPTS := $(notdir $(wildcard systemd/*.sh))
 
 MAN_FILES := $(foreach m,$(MANS),$(DESTDIR)$(mandir)/man$(subst .,,$(suffix $(m)))/$(m))
 RELOCATE = scripts/relocate.sh '$(bindir)' '$(libexecdir)' '$(sysconfdir)' '$(docdir)'
@@ -358,7 +360,7 @@ install: all mans
 	install -d $(DESTDIR)$(libexecdir) $(DESTDIR)$(bindir) $(DESTDIR)$(docdir) $(DESTDIR)$(completionsdir) \
 		$(DESTDIR)$(zshcompletionsdir) $(DESTDIR)$(fishcompletionsdir)
 	install -d $(DESTDIR)$(unitdir)/netclaim-.service.d $(DESTDIR)$(sysconfdir)/netclaim
-	install -m 755 $(DAEMONS:%=$(O)/%) $(DESTDIR)$(libexecdir)
+	install -m 755 $(DAEMONS:%=$(O)/%) $(UNIT_SCRIPTS:%=systemd/%) $(DESTDIR)$(libexecdir)
 	install -m 755 $(O)/statctl $(O)/netclaim-run $(DESTDIR)$(bindir)
 	install -m 644 README.md NEWS.md SECURITY.md LICENSE $(DESTDIR)$(docdir)
 	install -D -m 644 -t $(DESTDIR)$(docdir)/docs docs/*.md
@@ -369,7 +371,7 @@ install: all mans
 	install -m 644 completions/statctl $(DESTDIR)$(completionsdir)
 	install -m 644 completions/_statctl $(DESTDIR)$(zshcompletionsdir)
 	install -m 644 completions/statctl.fish $(DESTDIR)$(fishcompletionsdir)
-	install -m 644 systemd/netclaim.target $(SERVICES:%=systemd/%) $(DESTDIR)$(unitdir)
+	install -m 644 $(TARGETS:%=systemd/%) $(SERVICES:%=systemd/%) $(DESTDIR)$(unitdir)
 	install -m 644 systemd/netclaim-.service.d/10-common.conf $(DESTDIR)$(unitdir)/netclaim-.service.d
 	install -D -m 644 systemd/sysusers.conf $(DESTDIR)$(sysusersdir)/netclaim.conf
 	install -D -m 644 systemd/tmpfiles.conf $(DESTDIR)$(tmpfilesdir)/netclaim.conf
@@ -385,7 +387,7 @@ install: all mans
 uninstall:
 	rm -f $(DAEMONS:%=$(DESTDIR)$(libexecdir)/%) $(DESTDIR)$(bindir)/statctl $(DESTDIR)$(bindir)/netclaim-run
 	rm -f $(DESTDIR)$(completionsdir)/statctl $(DESTDIR)$(zshcompletionsdir)/_statctl $(DESTDIR)$(fishcompletionsdir)/statctl.fish
-	rm -f $(DESTDIR)$(unitdir)/netclaim.target $(SERVICES:%=$(DESTDIR)$(unitdir)/%)
+	rm -f $(addprefix $(DESTDIR)$(unitdir)/,$(TARGETS) $(SERVICES)) $(UNIT_SCRIPTS:%=$(DESTDIR)$(libexecdir)/%)
 	rm -f $(DESTDIR)$(unitdir)/netclaim-.service.d/10-common.conf
 	rm -f $(DESTDIR)$(sysusersdir)/netclaim.conf $(DESTDIR)$(tmpfilesdir)/netclaim.conf
 	-rmdir $(DESTDIR)$(libexecdir) $(DESTDIR)$(unitdir)/netclaim-.service.d
