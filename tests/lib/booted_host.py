@@ -144,6 +144,8 @@ class Lan:
 class Host:
     """It is off at first, and has no netclaim. system: the root directory of its Debian."""
 
+    SECONDS_TO_ANSWER = 20
+
     def __init__(self, system="/"):
         self.directory = Path(tempfile.mkdtemp(prefix="netclaim-host-"))
         self.system, self.node, self.netns = system, None, None
@@ -160,11 +162,15 @@ class Host:
         return self
 
     def __exit__(self, *_):
-        if self.node:
+        if self.is_on:
             self.cut_power()
         self.lan.close()
         print(*self.journals[-2:], self.lan.dhcp_log()[-4000:], sep="\n")
         shutil.rmtree(self.directory)
+
+    @property
+    def is_on(self):
+        return self.node is not None
 
     def install_files(self):
         """Before the first boot: `make install`, with netclaim.target enabled."""
@@ -196,12 +202,21 @@ class Host:
         self.netns.ip(f"address add {HOST}/24 dev uplink")
         self.netns.ip(f"route add default via {ROUTER}")
 
+    def set_carrier(self, is_on):
+        self.lan.set_carrier(is_on)
+
+    def flush_disk(self):
+        """Makes the files that the test has written outlast a power cut. Here they always do."""
+
+    def journal(self):
+        return self.node.journal()
+
     def cut_power(self):
-        self.journals.append(self.node.journal())
+        self.journals.append(self.journal())
         self._turn_off()
 
     def shut_down(self):
-        self.journals.append(self.node.journal())
+        self.journals.append(self.journal())
         self.sh("systemctl start --no-block poweroff.target", check=False)
         wait_for(lambda: self.node.outside.poll() is not None, 20, "the end of the shutdown")
         self._turn_off()
@@ -238,7 +253,7 @@ class Host:
 
     def address(self, name="web"):
         """The address at which the router reaches the running service, or None."""
-        pid = self.node.show(name, "MainPID")
+        pid = self.sh(f"systemctl show --value --property=MainPID {name}").strip()
         if pid == "0":
             return None
         words = self.sh(f"nsenter -t {pid} -n ip -br -4 address show net1", check=False).split()
