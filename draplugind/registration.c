@@ -191,8 +191,8 @@ static void on_timeout(struct registration *r)
 
 	if (has_failed(r))
 		report_failure(r, said);
-	else
-		LOG(WARN, FIELDS(F("err", said)),
+	else /* at a boot the kubelet starts later; statd warns if it stays away */
+		log_record(r->refusal ? LOG_WARN : LOG_INFO, FIELDS(F("err", said)),
 			"the kubelet did not register the driver in time, recreating the sockets");
 	sockets_down(r);
 	r->phase = REGISTRATION_PAUSING;

@@ -14,6 +14,7 @@
  */
 #include "nrihookd/runtime.h"
 
+#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -43,16 +44,20 @@ static void on_connected(uv_poll_t *answer, int status, int events);
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *bytes);
 static void flush(struct runtime *r);
 static void end_try(struct runtime *r, const char *reason);
+static void end_try_at(struct runtime *r, enum log_level level, const char *reason);
 
 static void on_register_timeout(uv_timer_t *timer)
 {
 	end_try(timer->data, "it does not answer the registration");
 }
 
+/* At a boot the runtime may start later. statd warns if it stays away. */
 static void not_connected(struct runtime *r, struct err *err)
 {
+	const bool is_absent = err->sys == ENOENT || err->sys == ECONNREFUSED;
+
 	(void)err_wrap(err, "%s", r->socket_path);
-	end_try(r, err->message);
+	end_try_at(r, is_absent ? LOG_INFO : LOG_WARN, err->message);
 	if (err->kind == ERR_CONFLICT)
 		r->events->shut_out(r->ctx, err);
 }
@@ -221,6 +226,12 @@ static uint64_t with_jitter(uint64_t ms)
 
 static void end_try(struct runtime *r, const char *reason)
 {
+	end_try_at(r, LOG_WARN, reason);
+}
+
+/* level: of the message, if the plugin was not registered. */
+static void end_try_at(struct runtime *r, enum log_level level, const char *reason)
+{
 	const bool was_registered = r->state == RUNTIME_REGISTERED;
 	const bool is_new = !str_equal(r->problem, reason);
 
@@ -229,7 +240,7 @@ static void end_try(struct runtime *r, const char *reason)
 	if (was_registered)
 		LOG(WARN, FIELDS(F("err", reason)), "lost the container runtime");
 	else if (is_new)
-		LOG(WARN, FIELDS(F("err", reason)),
+		log_record(level, FIELDS(F("err", reason)),
 			"cannot register with the container runtime; trying until it works");
 	(void)snprintf(r->problem, sizeof(r->problem), "%s", reason);
 	close_pipe(r);

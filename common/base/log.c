@@ -135,10 +135,8 @@ static void format_line(struct buf *b, enum log_level level, const char *message
 	buf_puts(b, "\n");
 }
 
-static void put_journal_field(struct buf *b, const char *key, const char *value)
+static void put_journal_field(struct buf *b, const char *key, const char *value, size_t len)
 {
-	size_t len = strnlen(value, FIELD_MAX);
-
 	buf_puts(b, key);
 	if (!memchr(value, '\n', len)) {
 		buf_puts(b, "=");
@@ -154,12 +152,40 @@ static void put_journal_field(struct buf *b, const char *key, const char *value)
 	buf_puts(b, "\n");
 }
 
+/* "message (claim=… device=…): cause". journalctl shows no other field by default, and hides a
+ * MESSAGE with a control character or invalid UTF-8 altogether. */
+static void format_journal_message(
+	struct buf *b, const char *message, const struct log_field *fields, size_t n_fields)
+{
+	const char *cause = NULL;
+	size_t n_subjects = 0;
+
+	buf_puts(b, message);
+	for (size_t i = 0; i < n_fields; i++) {
+		if (!fields[i].value || !*fields[i].value)
+			continue;
+		if (strcmp(fields[i].name, "err") == 0) {
+			cause = fields[i].value;
+			continue;
+		}
+		buf_printf(b, "%s%s=", n_subjects++ ? " " : " (", fields[i].name);
+		put_line_value(b, fields[i].value);
+	}
+	buf_printf(b, "%s", n_subjects ? ")" : "");
+	if (cause)
+		buf_printf(b, ": %.*s", FIELD_MAX, cause);
+	str_sanitize(b->data);
+}
+
 static void format_journal(struct buf *b, enum log_level level, const char *message,
 	const struct log_field *fields, size_t n_fields)
 {
+	cleanup_buf struct buf text = BUF_INIT;
+
+	format_journal_message(&text, message, fields, n_fields);
 	buf_printf(b, "PRIORITY=%d\nSYSLOG_IDENTIFIER=%s\n", levels[level].priority,
 		state.program);
-	put_journal_field(b, "MESSAGE", message);
+	put_journal_field(b, "MESSAGE", text.data, text.len);
 	for (size_t i = 0; i < n_fields; i++) {
 		char key[64] = "NETCLAIM_";
 		size_t at = strlen(key);
@@ -169,7 +195,7 @@ static void format_journal(struct buf *b, enum log_level level, const char *mess
 		for (const char *c = fields[i].name; *c && at < sizeof(key) - 1; c++)
 			key[at++] = *c >= 'a' && *c <= 'z' ? (char)(*c - 'a' + 'A') : *c;
 		key[at] = '\0';
-		put_journal_field(b, key, fields[i].value);
+		put_journal_field(b, key, fields[i].value, strnlen(fields[i].value, FIELD_MAX));
 	}
 }
 

@@ -5,8 +5,11 @@
  * Structured logging with levels: a record is a level, a message and fields.
  *
  * Under systemd (JOURNAL_STREAM identifies our stderr) records go to the journal in its
- * datagram protocol, each field as NETCLAIM_<FIELD>. Elsewhere each record is one line on
- * stderr:
+ * datagram protocol, each field as NETCLAIM_<FIELD>. MESSAGE repeats the fields, with err last:
+ *
+ *	claim not prepared (claim=1f0c…): the parent eth0 has no carrier
+ *
+ * Elsewhere each record is one line on stderr:
  *
  *	2026-01-02T03:04:05.678Z info  statd: claim prepared claim=1f0c… pod=… devices=1
  *

@@ -24,6 +24,7 @@
 #define BACKLOG        64
 #define RETRY_FIRST_MS 5 /* at a start all daemons come within some milliseconds */
 #define RETRY_LAST_MS  1000
+#define FAILURES_TO_WARN 3
 /* A connection that lived as long as this was of use, and the pauses after it begin anew. One that
  * ends earlier, whatever for, is not tried at once again: what ended it is likely to end the
  * next one, too. */
@@ -228,7 +229,8 @@ struct rpc_client {
 	void *ctx;
 	struct rpc_conn *conn;
 	uint64_t retry_ms, connected_ms;
-	char *logged; /* the last failure: each reason is logged once, not at each attempt */
+	char *failure;       /* the last one: each reason is logged once, not at each attempt */
+	uint64_t n_failures; /* in a row, with that reason */
 };
 
 static int client_connect(const char *path, const struct rpc_listen *def, struct err *err)
@@ -274,6 +276,20 @@ static void on_client_end(void *owner, struct rpc_conn *conn UNUSED)
 	retry_later(c, 1);
 }
 
+/* Daemons start in any order, so a server that does not listen yet is no fault; if it cannot start, it logs that
+ * itself. Another failure is one if it lasts: a new socket gets its group and mode after it appears. */
+static void log_unreachable(struct rpc_client *c, const struct err *err)
+{
+	const bool is_absent = err->sys == ENOENT || err->sys == ECONNREFUSED;
+
+	if (!str_equal(c->failure, err->message))
+		c->n_failures = 0;
+	str_replace(&c->failure, err->message);
+	if (++c->n_failures == (is_absent ? 1 : FAILURES_TO_WARN))
+		log_record(is_absent ? LOG_INFO : LOG_WARN, FIELDS(F("err", err->message)),
+			"cannot reach %s; retrying until it works", c->def->name);
+}
+
 static void on_retry(uv_timer_t *timer)
 {
 	struct rpc_client *c = timer->data;
@@ -281,14 +297,11 @@ static void on_retry(uv_timer_t *timer)
 	int fd = client_connect(c->path, c->def, &err);
 
 	if (fd < 0) {
-		if (!str_equal(c->logged, err.message))
-			LOG(WARN, FIELDS(F("err", err.message)),
-				"cannot reach %s; retrying until it works", c->def->name);
-		str_replace(&c->logged, err.message);
+		log_unreachable(c, &err);
 		retry_later(c, 5); /* slowly: this costs the server nothing, and its start waits for us */
 		return;
 	}
-	free(take_ptr(c->logged));
+	free(take_ptr(c->failure));
 	c->connected_ms = uv_now(c->loop);
 	c->conn = rpc_conn_new(c->loop, &fd, c->def, c->ctx, on_client_end, c);
 	rpc_conn_set_name(c->conn, c->def->name);
@@ -321,7 +334,7 @@ static void client_closed(uv_handle_t *handle)
 	struct rpc_client *c = handle->data;
 
 	free(c->path);
-	free(c->logged);
+	free(c->failure);
 	free(c);
 }
 

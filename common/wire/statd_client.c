@@ -98,6 +98,16 @@ void statd_client_on_ready(
 	become_ready(ctx);
 }
 
+/* For a manager that is not enabled. statd closes the connection when that changes. */
+static void stay_idle(struct statd_client *c, const struct err *why)
+{
+	if (!str_equal(c->problem.message, why->message))
+		LOG(INFO, NO_FIELDS, "idle: %s", why->message);
+	c->state = STATD_FAILED;
+	c->problem = *why;
+	daemon_status("idle: %s", why->message);
+}
+
 static void on_answer(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	const struct front_hello_result *settings = result;
@@ -107,11 +117,12 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 
 	if (c->state != STATD_GREETED)
 		return; /* closing, or the connection ended */
+	if (err && !c->role->is_front && err->kind == ERR_UNAVAILABLE) {
+		stay_idle(c, err);
+		return;
+	}
 	if (err) {
 		statd_client_failed(c, "statd refuses us", err);
-		/* a manager that is not enabled sleeps: statd closes the connection when that changes */
-		if (!c->role->is_front && err->kind == ERR_UNAVAILABLE)
-			(void)uv_timer_stop(&c->retry);
 		return;
 	}
 	c->state = STATD_KNOWN;
