@@ -186,7 +186,9 @@ RECORD(rec_run_start, struct run_start, "run", NULL, "a command that needs devic
 	REC_STR(struct run_start, uid, "uid", REC_REQUIRED, MAX_RUN_UID, check_dns_label,
 		"identifies the run, also to the next statd"),
 	REC_RECS(struct run_start, claims, "claims", REC_REQUIRED, RUN_MAX_CLAIMS,
-		struct run_claim, &rec_run_claim, "in the order in which devices are chosen"));
+		struct run_claim, &rec_run_claim, "in the order in which devices are chosen"),
+	REC_BOOL(struct run_start, is_transient, "transient", REC_OPTIONAL,
+		"the command is no service, so its addresses are forgotten first"));
 
 RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 	REC_STR(struct run_end, uid, "uid", REC_OPTIONAL, MAX_RUN_UID, check_dns_label,

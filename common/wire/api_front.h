@@ -112,6 +112,7 @@ struct run_start {
 	const char *name;
 	const char *uid;
 	struct REC_LIST(struct run_claim) claims;
+	struct rec_bool is_transient; /* the command is no service */
 };
 struct run_end {
 	const char *uid; /* may be NULL: that of the connection's command */

@@ -6,6 +6,7 @@
 
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "common/wire/api_front.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/claim_routes.h"
 #include "statd/addresses/pool_subnets.h"
@@ -59,6 +60,7 @@ void address_turns_fini(struct address_turns *turns)
 	strmap_fini(&turns->last);
 	address_wants_fini(&turns->wants);
 	freed_fini(&turns->freed);
+	remembered_fini(&turns->remembered);
 	taken_addresses_fini(&turns->taken);
 }
 
@@ -189,21 +191,57 @@ static char *next_address(const struct address_pool *pool, bool v6, const struct
 	return NULL;
 }
 
+/* The address that is remembered for a command, or with NULL the one that another name gives up first. The caller frees it; NULL:
+ * there is none. */
+static char *remembered_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded,
+	const struct address_owner *owner, const struct remembered *remembered)
+{
+	cleanup_ip_set struct ip_set unused = {0};
+	char text[IP_TEXT_SIZE];
+	struct ip ip = {0};
+
+	if (remembered->entries.n == 0 || (owner && !str_equal(owner->namespace, RUN_NAMESPACE)))
+		return NULL;
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+		cleanup_ip_set struct ip_set all = address_range_set(range);
+
+		if (is_for_any_pod(range, v6))
+			ip_set_add(&unused, &all);
+	}
+	ip_set_remove(&unused, excluded);
+	if (owner ? !remembered_find_own(remembered, owner->pod_claim_name, owner->request, pool->address_space, &unused, &ip)
+		  : !remembered_find_oldest(remembered, pool->address_space, &unused, &ip))
+		return NULL;
+	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
+		cleanup_ip_set struct ip_set all = address_range_set(range);
+
+		if (ip_set_has(&all, ip))
+			return xasprintf("%s%s", ip_format(ip, text), strchr(range->subnet->text, '/'));
+	}
+	return NULL;
+}
+
 /* Addresses that were taken earlier come last: they may be free by now. owner: NULL if its last address is no choice. */
 static char *choose_address(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
 	const struct address_owner *owner, struct address_turns *turns)
 {
-	cleanup_ip_set struct ip_set avoided = {0};
+	cleanup_ip_set struct ip_set avoided = {0}, spared = {0};
 	char *address = NULL;
 
 	ip_set_add(&avoided, in_use);
 	taken_add_node(&turns->taken, &avoided);
 	taken_add_answers(&turns->taken, pool->address_space, TAKEN_SKIP_MS, &avoided);
+	remembered_list(&turns->remembered, pool->address_space, &spared);
+	ip_set_add(&spared, &avoided);
+	if (owner)
+		address = remembered_address(pool, v6, &avoided, owner, &turns->remembered);
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
 		if (owner && !address && is_for_any_pod(range, v6))
-			address = freed_address(range, &avoided, owner, &turns->freed);
+			address = freed_address(range, &spared, owner, &turns->freed);
 	if (!address)
-		address = next_address(pool, v6, &avoided, turns);
+		address = next_address(pool, v6, &spared, turns);
+	if (!address)
+		address = remembered_address(pool, v6, &avoided, NULL, &turns->remembered);
 	if (!address)
 		address = next_address(pool, v6, in_use, turns);
 	return address;

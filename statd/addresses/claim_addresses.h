@@ -11,6 +11,7 @@
 #include "common/wire/api_address.h"
 #include "statd/addresses/address_wants.h"
 #include "statd/addresses/freed_addresses.h"
+#include "statd/addresses/remembered.h"
 #include "statd/addresses/taken_addresses.h"
 #include "statd/config/config.h"
 #include "statd/tables/schema.h"
@@ -23,6 +24,7 @@ struct address_turns {
 	struct address_wants wants;
 	struct taken_addresses taken;
 	struct freed_addresses freed;
+	struct remembered remembered; /* for the names of commands; empty in a cluster */
 };
 void address_turns_fini(struct address_turns *turns);
 

@@ -4,7 +4,7 @@
 /*
  * The addresses of ranges that were freed last, and who had them: a pod that is created again gets
  * its address back, and other pods get the one that has been free the longest. Nothing of it is
- * stored. An entry says nothing about whether its address is free now.
+ * stored, unlike remembered.h. An entry says nothing about whether its address is free now.
  */
 
 #include "common/record/ip_set.h"

@@ -17,6 +17,9 @@
  * without its allocations it would give out devices twice. A single invalid claim is reported,
  * and the others are restored.
  *
+ * A command of netclaim-run ends with the boot, unlike a pod, so its claim is never restored
+ * without a record. run.c removes that claim.
+ *
  * An allocation from a claim's status is only held: after a boot its setup is lost. Allocations that
  * were being set up or freed are freed when their manager has connected (handover.c).
  */
@@ -118,6 +121,10 @@ void restore_begin(struct statd *s)
 	struct err err;
 	int rc;
 
+	if (s->store->ops->add_claim &&
+		remembered_load(&s->address_turns.remembered, store_dir_fd(s->store), &err) < 0)
+		LOG(WARN, FIELDS(F("err", err.message)),
+			"cannot read the addresses that commands had; those that do not run now may get others");
 	db_begin(s->tables.db);
 	rc = records_read(&s->records, &visitor, s, &err);
 	db_commit(s->tables.db);
@@ -189,6 +196,39 @@ static void on_unreadable(void *ctx, const char *text)
 	s->has_unreadable = true;
 }
 
+struct ended_command {
+	const struct node_config_spec *spec;
+	struct remembered had;
+};
+
+static void remember_row(void *ctx, struct alloc_row *row)
+{
+	struct ended_command *command = ctx;
+
+	row_adopt(command->spec, row);
+	remembered_add_row(&command->had, row, false);
+	rec_fini(&rec_alloc_row, row);
+}
+
+static bool is_of_ended_command(const struct statd *s, const struct claim *claim)
+{
+	return s->store->ops->add_claim && str_equal(claim->metadata->namespace, RUN_NAMESPACE) &&
+	       !records_has(&s->records, claim->metadata->uid);
+}
+
+/* Releases up to 0.6.0 leave a command's addresses only in the status of its claim. */
+static void remember_from_status(struct statd *s, const struct claim *claim)
+{
+	struct ended_command command = {.spec = &s->config.spec};
+
+	if (s->address_turns.remembered.saved)
+		return;
+	(void)claim_restore(
+		claim, s->config.spec.driver_name, &s->config, remember_row, log_failure, &command);
+	remembered_update(&s->address_turns.remembered, &command.had);
+	remembered_fini(&command.had);
+}
+
 static void restore_claim(struct statd *s, const json_t *object)
 {
 	struct claim claim = {0};
@@ -198,7 +238,9 @@ static void restore_claim(struct statd *s, const json_t *object)
 		on_unreadable(s, err.message);
 		return;
 	}
-	if (is_to_be_restored(s, claim.metadata->uid) && claim_restore(
+	if (is_of_ended_command(s, &claim)) {
+		remember_from_status(s, &claim);
+	} else if (is_to_be_restored(s, claim.metadata->uid) && claim_restore(
 		    &claim, s->config.spec.driver_name, &s->config, add_row, log_failure, s)) {
 		cleanup_free char *name =
 			xasprintf("%s/%s", claim.metadata->namespace, claim.metadata->name);

@@ -8,7 +8,8 @@
  * To the goals the command is a pod. Its connection stands for it: when netclaim-run ends, however
  * it ends, the devices are given back, and that is repeated until it succeeds. When statd ends the command
  * keeps its devices: the next statd finds them in its records and waits for netclaim-run, which connects
- * again and repeats its run.start.
+ * again and repeats its run.start. A boot ends the command and its records, so a claim without a record
+ * is removed. Only the addresses of its name are kept: addresses/remembered.h.
  */
 #include "statd/goals/run.h"
 
@@ -36,6 +37,7 @@ struct run {
 	int netns_fd;
 	size_t at; /* claim that is being prepared or unprepared */
 	bool busy, ending;
+	bool is_transient;  /* it is no service */
 	bool is_running;    /* the command, with the devices of an earlier statd */
 	struct retry retry; /* gives the devices back */
 };
@@ -117,6 +119,34 @@ static void set_idle(struct run *run)
 	statd_job_end(run->s);
 }
 
+/* --- what a name keeps -------------------------------------------------------------------- */
+
+/* The names that run count as the newest, so a power cut leaves the file in the right order. */
+static void save_names(struct statd *s)
+{
+	cleanup_strlist struct strlist running = {0};
+	struct err err;
+
+	for (const struct run *run = s->runs; run; run = run->next)
+		strlist_add_all(&running, &run->names);
+	remembered_set_in_use(&s->address_turns.remembered, &running);
+	if (remembered_save(&s->address_turns.remembered, store_dir_fd(s->store), &err) < 0)
+		LOG(WARN, FIELDS(F("err", err.message)),
+			"cannot save the addresses of commands; they may get others after a reboot");
+}
+
+static void remember(const struct run *run)
+{
+	cleanup_remembered struct remembered present = {0};
+	struct statd *s = run->s;
+
+	for (size_t i = 0; i < run->claims.n; i++)
+		FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, run->claims.v[i])
+			remembered_add_row(&present, row, run->is_transient);
+	remembered_update(&s->address_turns.remembered, &present);
+	save_names(s);
+}
+
 /* --- giving back -------------------------------------------------------------------------- */
 
 static void returned(struct run *run)
@@ -129,6 +159,7 @@ static void returned(struct run *run)
 	if (run->call)
 		rpc_reply(take_ptr(run->call), &none, NULL);
 	run_free(run);
+	save_names(s);
 	statd_job_end(s);
 }
 
@@ -270,6 +301,7 @@ static void on_attached(
 	strlist_fini(&run->devices); /* they have rows now */
 	for (size_t i = 0; i < run->claims.n; i++)
 		take_addresses(run, run->claims.v[i]);
+	remember(run); /* before the command can use an address */
 	LIST_FOR_EACH (const struct network, network, &run->s->config.spec.networks)
 		strlist_add_once(&run->result.networks, network->name);
 	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
@@ -349,6 +381,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 		.tables = &s->tables,
 		.pools = &s->config.spec.pools,
 		.taken = &taken,
+		.remembered = &s->address_turns.remembered,
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
 	};
 	int r = 0;
@@ -379,6 +412,18 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 	return r;
 }
 
+/* With a suffix to its name a service would get other addresses, so it waits for its predecessor. */
+static int check_name(const struct statd *s, const struct run_start *request, struct err *err)
+{
+	for (const struct run *other = s->runs; other; other = other->next)
+		if (!request->is_transient.v && (other->ending || !other->conn) &&
+			strlist_has(&other->names, request->name))
+			return err_set(err, ERR_UNAVAILABLE,
+				"the devices of the last command named %s are not free yet",
+				request->name);
+	return 0;
+}
+
 static int check_start(const struct statd *s, const struct run *run,
 	const struct rpc_conn *conn, struct err *err)
 {
@@ -404,7 +449,8 @@ void run_start(
 	struct run *run = find_run(s, request->uid);
 	struct err err;
 
-	if (check_start(s, run, rpc_call_conn(call), &err) < 0) {
+	if (check_start(s, run, rpc_call_conn(call), &err) < 0 ||
+		(!run && check_name(s, request, &err) < 0)) {
 		rpc_reply_err(call, &err);
 		return;
 	}
@@ -413,6 +459,7 @@ void run_start(
 	(void)retry_cancel(&run->s->goals.retries, &run->retry);
 	run->conn = rpc_call_conn(call);
 	run->call = call;
+	run->is_transient = request->is_transient.v;
 	close_fd(&run->netns_fd);
 	run->netns_fd = take_fd(netns_fd);
 	rec_fini(api_method_info(API_RUN_START)->result, &run->result);
@@ -459,6 +506,17 @@ void run_disconnected(struct statd *s, const struct rpc_conn *conn)
 		give_back(run);
 }
 
+/* The others are of an earlier boot, or were not prepared yet: then netclaim-run asks again. */
+static void keep_recorded_claims(struct statd *s)
+{
+	cleanup_strlist struct strlist recorded = {0};
+
+	strlist_add_all(&recorded, &s->broken);
+	for (const struct run *run = s->runs; run; run = run->next)
+		strlist_add_all(&recorded, &run->claims);
+	s->store->ops->prune_claims(s->store, RUN_NAMESPACE, &recorded);
+}
+
 void run_adopt(struct statd *s)
 {
 	if (!serves_runs(s))
@@ -479,14 +537,8 @@ void run_adopt(struct statd *s)
 			strlist_add_once(&run->names, row->pod_claim_name);
 		retry_in(&s->goals.retries, &run->retry, RETURN_MS);
 	}
-	/* chosen, but not prepared: netclaim-run asks again */
-	for (size_t i = 0; i < s->unprepared.n; i++) {
-		char *uid = s->unprepared.v[i].key;
-		const struct claim_ref claim = {(char *)(uintptr_t)RUN_NAMESPACE, uid, uid};
-
-		if (str_has_prefix(s->unprepared.v[i].value, RUN_NAMESPACE "/"))
-			s->store->ops->drop_claim(s->store, &claim);
-	}
+	save_names(s);
+	keep_recorded_claims(s);
 }
 
 void run_close(struct statd *s)

@@ -247,6 +247,7 @@ static int refuse_faulty(const struct device_row *row, const char *noun, const c
 struct choice {
 	const struct allocate_rules *rules;
 	const char *claim_uid;
+	char *name; /* lasting_name() */
 	json_t *results;
 	struct strlist devices; /* that it has whole */
 };
@@ -289,6 +290,41 @@ static bool wants_other_ports(const struct devices *wanted, const struct request
 	return pool && pool->parameters && pool->parameters->bond;
 }
 
+struct ranked_device {
+	const struct device_row *row;
+	size_t rank, position;
+};
+
+static int compare_candidates(const void *left, const void *right)
+{
+	const struct ranked_device *a = left, *b = right;
+
+	if (a->rank != b->rank)
+		return a->rank < b->rank ? -1 : 1;
+	return (a->position > b->position) - (a->position < b->position);
+}
+
+/* The devices of a pool, in the order in which the request tries them. The caller frees the list. */
+static struct ranked_device *list_candidates(const struct choice *c, const struct request *r, const char *pool, size_t *ret_n)
+{
+	const struct remembered *remembered = c->rules->remembered;
+	struct ranked_device *v = xcalloc(table_count(c->rules->tables->devices) + 1, sizeof(*v));
+	size_t n = 0;
+
+	TABLE_FOR_EACH (at, c->rules->tables->devices) {
+		const struct device_row *row = device_row_of(at);
+
+		if (!str_equal(row->pool, pool))
+			continue;
+		v[n] = (struct ranked_device){.row = row, .position = n,
+			.rank = remembered ? remembered_rank_device(remembered, c->name, r->name, row->name) : 0};
+		n++;
+	}
+	qsort(v, n, sizeof(*v), compare_candidates);
+	*ret_n = n;
+	return v;
+}
+
 static int choose(struct choice *c, const struct devices *wanted, const struct request *r, struct err *err)
 {
 	const size_t n = r->exactly->count.set ? (size_t)r->exactly->count.v : 1;
@@ -297,16 +333,15 @@ static int choose(struct choice *c, const struct devices *wanted, const struct r
 	const size_t first = c->devices.n;
 	const bool is_bond = n > 1 && wants_other_ports(wanted, r, c->rules->pools ? pool_find(c->rules->pools, pool) : NULL);
 	const char *published = sharing ? sharing->vf_pool : pool;
-	const struct table_row *at = table_first(c->rules->tables->devices);
 	const struct device_row *faulty = NULL;
 	const char *noun;
 	size_t in_pool = 0, found = 0;
+	cleanup_free struct ranked_device *candidates = list_candidates(c, r, published, &in_pool);
 
-	for (; at && found < n; at = table_next(at)) {
-		const struct device_row *row = device_row_of(at);
-		json_t *result = str_equal(row->pool, published) && !(is_bond && has_port_of(c, first, row->device)) ? take(c, r, row->device) : NULL;
+	for (size_t i = 0; i < in_pool && found < n; i++) {
+		const struct device_row *row = candidates[i].row;
+		json_t *result = is_bond && has_port_of(c, first, row->device) ? NULL : take(c, r, row->device);
 
-		in_pool += str_equal(row->pool, published);
 		if (result && has_taint(row)) {
 			faulty = row;
 			json_decref(result);
@@ -392,21 +427,22 @@ int claim_allocate(const struct allocate_rules *rules, const struct allocate_own
 	struct wanted wanted = {.classes = json_object()};
 	int r = read_file(rules, file, &wanted, err);
 
+	if (r == 0)
+		choice.name = lasting_name(owner, wanted.name);
 	if (r == 0 && choose_all(&choice, &wanted.devices, err) < 0)
 		r = err_wrap(err, "%s", file->file);
 	if (r == 0) {
-		cleanup_free char *name = lasting_name(owner, wanted.name);
-
 		*ret = json_pack("{ss ss s{ss ss ss s{ss}} s{sO} s{s{s{sO so}} s[{ss ss ss}]}}", "apiVersion",
 			"resource.k8s.io/v1", "kind", "ResourceClaim", "metadata", "namespace",
 			owner->namespace, "name", owner->claim_name, "uid", owner->claim_name,
-			"annotations", CLAIM_POD_CLAIM_NAME, name,
+			"annotations", CLAIM_POD_CLAIM_NAME, choice.name,
 			"spec", "devices", wanted.tree, "status", "allocation", "devices", "results", choice.results, "config",
 			config_of(rules, &wanted.devices, wanted.classes), "reservedFor", "resource", "pods", "name",
 			owner->pod_name, "uid", owner->pod_uid);
 		strlist_add_all(chosen, &choice.devices);
 	}
 	json_decref(choice.results);
+	free(choice.name);
 	strlist_fini(&choice.devices);
 	rec_fini(&rec_devices, &wanted.devices);
 	free(wanted.name);

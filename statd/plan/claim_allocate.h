@@ -4,12 +4,14 @@
 /*
  * Chooses devices for a claim, on a host that has no scheduler.
  *
- * A request takes the first free devices of a pool that have no taint for a fault. There are no DeviceClasses
- * either, so the class of a request names the pool: "fast", or "fast.<driver>". If the claim's file has a
- * DeviceClass of that name, its parameters apply, but not its selectors.
+ * A request takes free devices of a pool that have no taint for a fault: those that its name had last, or else
+ * the first ones that no service had. There are no DeviceClasses either, so the class of a request names the pool:
+ * "fast", or "fast.<driver>". If the claim's file has a DeviceClass of that name,
+ * its parameters apply, but not its selectors.
  */
 
 #include "common/wire/api_front.h"
+#include "statd/addresses/remembered.h"
 #include "statd/config/pool.h"
 #include "statd/tables/schema.h"
 
@@ -18,6 +20,7 @@ struct allocate_rules {
 	const struct tables *tables;
 	const struct pool_list *pools; /* may be NULL */
 	const struct strlist *taken; /* devices that a claim has without a row in the allocations table */
+	const struct remembered *remembered; /* may be NULL */
 	bool warn_unknown;           /* unknown parameters are no error */
 };
 

@@ -68,6 +68,9 @@ struct store_ops {
 	 * others' to make. */
 	int (*add_claim)(struct store *store, const json_t *claim, struct err *err);
 	void (*drop_claim)(struct store *store, const struct claim_ref *claim);
+	/* Removes, at once, all files that add_claim and write_status have left for a namespace,
+	 * except those of the claims with these names. NULL like add_claim. */
+	void (*prune_claims)(struct store *store, const char *namespace, const struct strlist *kept);
 	void (*free)(struct store *store);
 };
 
@@ -92,5 +95,7 @@ static inline void store_free(struct store *store)
  * file named <namespace>_<name>.<ext>, but any name works. The directory is read at each call, so
  * changes are effective at once. All its claims belong to this node. */
 struct store *store_dir_new(uv_loop_t *loop, const char *path, struct err *err);
+/* Its open directory, borrowed. Hidden files in it are no claims. */
+int store_dir_fd(const struct store *store);
 /* Whether a file of this name in such a directory has a claim or pod. */
 bool store_dir_has_object(const char *name);

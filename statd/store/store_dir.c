@@ -515,6 +515,26 @@ static void dir_drop_claim(struct store *base, const struct claim_ref *claim)
 	(void)unlinkat(s->fd, file, 0);
 }
 
+static void dir_prune_claims(struct store *base, const char *namespace, const struct strlist *kept)
+{
+	const struct store_dir *s = container_of(base, struct store_dir, base);
+	cleanup_free char *prefix = xasprintf("%s_", namespace);
+	cleanup_strlist struct strlist files = {0};
+	struct err ignored; /* the next start tries again */
+
+	(void)file_list(s->fd, &files, &ignored);
+	for (size_t i = 0; i < files.n; i++) {
+		const char *file = files.v[i];
+		cleanup_free char *name = NULL;
+
+		if (!str_has_prefix(file, prefix) || !str_has_suffix(file, ".json"))
+			continue;
+		name = xmemdup0(file + strlen(prefix), strcspn(file + strlen(prefix), "."));
+		if (!strlist_has(kept, name))
+			(void)unlinkat(s->fd, file, 0);
+	}
+}
+
 static void list_claim(struct answer *a, const char *file, size_t n_claims, json_t *claim)
 {
 	cleanup_free char *name = status_name(file, n_claims, claim);
@@ -612,12 +632,18 @@ static const struct store_ops dir_ops = {
 	.list = dir_list,
 	.add_claim = dir_add_claim,
 	.drop_claim = dir_drop_claim,
+	.prune_claims = dir_prune_claims,
 	.free = dir_free,
 };
 
+int store_dir_fd(const struct store *store)
+{
+	return ((const struct store_dir *)store)->fd;
+}
+
 static bool is_temporary(const char *name)
 {
-	return file_is_temporary(name, STATUS_SUFFIX) || file_is_temporary(name, SLICES_FILE);
+	return file_is_temporary(name, ".json") || file_is_temporary(name, ".yaml");
 }
 
 static bool remove_file(void *ctx, const char *file)
