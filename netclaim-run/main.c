@@ -112,6 +112,15 @@ static char *default_name(const struct run_options *options, const char *command
 	return name;
 }
 
+/* A service holds a namespace, or is the main process of a unit: systemd.exec(5). */
+static bool is_service(const char *command)
+{
+	const char *text = getenv("SYSTEMD_EXEC_PID");
+	int64_t pid;
+
+	return !command || (text && parse_i64(text, 1, INT32_MAX, &pid) == 0 && pid == getpid());
+}
+
 static int make_request(
 	const struct run_options *options, const char *command, struct run_start *ret, struct err *err)
 {
@@ -119,6 +128,7 @@ static int make_request(
 	const size_t n = paths->n + (options->networks.n > 0);
 
 	ret->name = options->name ? xstrdup(options->name) : default_name(options, command);
+	ret->is_transient = (struct rec_bool){.v = !is_service(command), .set = true};
 	if (check_dns_label(ret->name, err) < 0)
 		return err_wrap(err, "--name %.64s", ret->name);
 	if (n > RUN_MAX_CLAIMS)
