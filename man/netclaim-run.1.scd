@@ -106,6 +106,14 @@ the new command.
 	The limit no longer applies once statd has begun to prepare the devices. Getting a DHCP lease, for
 	example, can take 38 seconds.
 
+*--keep-waiting*
+	Wait without a limit for statd, a parent, a carrier, a free device or an address.
+
+	*--wait* then has no effect. *netclaim-run* asks again at least every five seconds, and prints the
+	cause whenever it changes. Under systemd the cause is also the unit's status, and appears in the journal of
+	the service that has the name of *--name*. A mistake that cannot pass, such as an invalid claim or an
+	unknown network, ends the wait with exit status 78. _netclaim@.service_ uses this option.
+
 *--runtime-dir*=_DIR_
 	The directory of statd's sockets. The default is _/run/netclaim_.
 
@@ -132,6 +140,8 @@ pools of its devices define. See *netclaim*(5).
 *netclaim-run* exits with the exit status of the command. If a signal ended the command, the status
 is 128 plus the number of the signal.
 
+*78*
+	With *--keep-waiting*: the command was not started, because its claim or name has a mistake.
 *125*
 	The command was not started. Standard error shows the reason.
 *126*

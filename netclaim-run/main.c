@@ -64,6 +64,12 @@ static const struct cli_option options_table[] = {
 		.min = 0,
 		.max = 3600,
 	},
+	{
+		.name = "keep-waiting",
+		.type = CLI_FLAG,
+		.offset = offsetof(struct run_options, keeps_waiting),
+		.doc = "wait without a limit for statd, a parent, a carrier, a free device or an address",
+	},
 	STATD_CLIENT_OPTIONS(struct run_options, statd),
 };
 
@@ -170,7 +176,7 @@ int main(int argc, char **argv)
 		status = 2;
 	} else if (make_request(&options, argv[first], &request, &err) < 0) {
 		cli_print_error("netclaim-run: %s", err.message);
-		status = RUN_FAILED;
+		status = run_mistake_status(&options);
 	} else {
 		daemon_find_systemd();
 		status = run(&options, &request, argv + first);

@@ -66,7 +66,7 @@ void networks_explain(
 		const struct pool_status *pool = LIST_FIND(&pools->pools, name, networks->v[i]);
 
 		if (!pool)
-			(void)err_set(err, ERR_NOT_FOUND,
+			(void)err_set(err, ERR_INVALID,
 				"there is no network \"%.64s\"; the networks are: %s",
 				networks->v[i], names.len ? names.data : "none");
 		else if (pool->why_empty)

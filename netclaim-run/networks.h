@@ -13,6 +13,6 @@ char *networks_label(const char *path);
  * the members of the result. */
 struct run_claim networks_claim(const char *name, const struct strlist *networks);
 
-/* Replaces err if a network is not among the pools, or has no device. */
+/* Replaces err if a network is not among the pools (ERR_INVALID), or has no device. */
 void networks_explain(
 	const struct strlist *networks, const struct pools_result *pools, struct err *err);

@@ -3,12 +3,15 @@
  *	child waits in its namespace ─▶ run.start ─▶ command runs ─▶ run.end ─▶ exit
  *	                                   ▲               │
  *	                                   └── statd was restarted
+ *
+ * With --keep-waiting, run.start is repeated after every error but ERR_INVALID.
  */
 #include "netclaim-run/run.h"
 
 #include <signal.h>
 #include <sys/random.h>
 #include <sys/wait.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 #include "common/base/cli.h"
@@ -18,10 +21,13 @@
 #include "netclaim-run/child.h"
 #include "netclaim-run/environment.h"
 #include "netclaim-run/networks.h"
+#include "netclaim-run/wait_report.h"
 
 #define RETRY_MS      250   /* while statd is not ready yet */
 #define MOST_PAUSE_MS 30000 /* while a device of the running command is lost */
 #define EXPLAIN_MS    5000  /* for the list of networks */
+#define LOOK_MS       1000  /* --keep-waiting: the first pause, and between looks at a silent statd */
+#define MOST_WAIT_MS  5000  /* --keep-waiting: the longest pause */
 
 struct runner {
 	uv_loop_t loop;
@@ -32,10 +38,13 @@ struct runner {
 	struct identity statd;
 	struct rpc_client *client, *query;
 	uv_signal_t signals[5];
-	uv_timer_t retry, patience;
+	uv_timer_t retry, patience, explaining;
 	struct err last; /* why there are no devices yet */
+	struct wait_report report;
 	uint64_t pause_ms; /* before the last try */
-	bool is_asking, has_devices, ending;
+	uint64_t asked_ms; /* loop time of the last try */
+	bool was_slow;     /* the last answer, which then names what the next try waits for too */
+	bool is_asking, is_explaining, has_devices, ending;
 	int status;
 };
 
@@ -56,12 +65,20 @@ static void finish(struct runner *r)
 		close_handle((uv_handle_t *)&r->signals[i], NULL);
 	close_handle((uv_handle_t *)&r->retry, NULL);
 	close_handle((uv_handle_t *)&r->patience, NULL);
+	close_handle((uv_handle_t *)&r->explaining, NULL);
+}
+
+int run_mistake_status(const struct run_options *options)
+{
+	return options->keeps_waiting ? EX_CONFIG : RUN_FAILED;
 }
 
 static void fail(struct runner *r, const struct err *err)
 {
 	cli_print_error("netclaim-run: %s", err->message);
-	r->status = RUN_FAILED;
+	if (r->options->keeps_waiting)
+		daemon_status("%s", err->message);
+	r->status = err->kind == ERR_INVALID ? run_mistake_status(r->options) : RUN_FAILED;
 	finish(r);
 }
 
@@ -89,17 +106,44 @@ static void give_back(struct runner *r)
 			on_returned, r);
 }
 
-/* --- a network that does not exist -------------------------------------------------------- */
+/* --- a refusal ---------------------------------------------------------------------------- */
+
+static void on_retry(uv_timer_t *timer);
+
+static void fail_or_wait(struct runner *r)
+{
+	if (!r->options->keeps_waiting || r->last.kind == ERR_INVALID) {
+		r->ending = true;
+		fail(r, &r->last);
+		return;
+	}
+	wait_report(&r->report, r->last.message);
+	r->pause_ms = MIN(r->pause_ms + LOOK_MS, MOST_WAIT_MS);
+	(void)uv_timer_start(&r->retry, on_retry, r->pause_ms, 0);
+}
+
+static void end_explaining(struct runner *r)
+{
+	r->is_explaining = false;
+	(void)uv_timer_stop(&r->explaining);
+	if (!r->ending)
+		fail_or_wait(r);
+}
+
+static void on_no_pools(uv_timer_t *timer)
+{
+	end_explaining(timer->data);
+}
 
 static void on_pools(void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	struct runner *r = ctx;
 
-	if (!r->query)
+	if (!r->query || !r->is_explaining)
 		return; /* the time is over */
 	if (!err)
 		networks_explain(&r->options->networks, result, &r->last);
-	fail(r, &r->last);
+	end_explaining(r);
 }
 
 static void on_query_open(void *ctx, struct rpc_conn *conn)
@@ -110,19 +154,17 @@ static void on_query_open(void *ctx, struct rpc_conn *conn)
 	(void)rpc_start(&r->loop, conn, API_POOLS, &none, NULL, 0, on_pools, r);
 }
 
-static void on_patience(uv_timer_t *timer);
-
 /* statd's error is about a claim, which the user has not written. Its pools give a better one. */
-static void fail_with_networks(struct runner *r, const struct err *err)
+static void explain_networks(struct runner *r)
 {
 	cleanup_free char *path = xasprintf("%s/query.sock", r->options->statd.runtime_dir);
 
-	r->last = *err;
-	r->ending = true;
+	rpc_client_free(take_ptr(r->query));
+	r->is_explaining = true;
 	r->query_listen = r->listen;
 	r->query_listen.events.on_open = on_query_open;
 	r->query = rpc_client_new(&r->loop, path, &r->query_listen, r);
-	(void)uv_timer_start(&r->patience, on_patience, EXPLAIN_MS, 0);
+	(void)uv_timer_start(&r->explaining, on_no_pools, EXPLAIN_MS, 0);
 }
 
 /* --- the devices -------------------------------------------------------------------------- */
@@ -162,11 +204,17 @@ static void ask(struct runner *r)
 {
 	struct rpc_conn *conn = rpc_client_conn(r->client);
 
-	if (!conn || r->ending)
+	if (!conn || r->ending || r->is_explaining)
 		return;
 	r->is_asking = true;
+	r->asked_ms = uv_now(&r->loop);
 	(void)rpc_start(
 		&r->loop, conn, API_RUN_START, r->request, &r->child.netns_fd, 0, on_started, r);
+}
+
+static bool is_slow(const struct runner *r)
+{
+	return uv_now(&r->loop) - r->asked_ms >= LOOK_MS;
 }
 
 static void on_retry(uv_timer_t *timer)
@@ -178,9 +226,10 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 {
 	const struct run_result *got = result;
 	struct runner *r = ctx;
-	const bool is_patient = uv_is_active((uv_handle_t *)&r->patience);
+	const bool is_patient = !r->options->keeps_waiting && uv_is_active((uv_handle_t *)&r->patience);
 
 	r->is_asking = false;
+	r->was_slow = is_slow(r);
 	if (r->ending)
 		return;
 	if (err && ((err->kind == ERR_UNAVAILABLE && is_patient) || r->has_devices)) {
@@ -189,12 +238,12 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		(void)uv_timer_start(&r->retry, on_retry, r->pause_ms, 0);
 		return;
 	}
-	if (err && r->options->networks.n > 0 && (err->kind == ERR_NOT_FOUND || err->kind == ERR_INVALID)) {
-		fail_with_networks(r, err);
-		return;
-	}
 	if (err) {
-		fail(r, err);
+		r->last = *err;
+		if (r->options->networks.n > 0 && (err->kind == ERR_NOT_FOUND || err->kind == ERR_INVALID))
+			explain_networks(r);
+		else
+			fail_or_wait(r);
 		return;
 	}
 	if (r->has_devices)
@@ -223,7 +272,7 @@ static void on_patience(uv_timer_t *timer)
 	struct runner *r = timer->data;
 	cleanup_free char *failure = NULL;
 
-	if (r->is_asking)
+	if (r->is_asking || r->is_explaining)
 		return; /* statd is at work, on a DHCP lease for example: its answer decides */
 	failure = start_failure_describe(r->options->statd.runtime_dir);
 	if (failure && r->last.kind == ERR_NONE)
@@ -233,6 +282,22 @@ static void on_patience(uv_timer_t *timer)
 			"cannot reach statd in %s: is it running ('systemctl status netclaim-statd')?",
 			r->options->statd.runtime_dir);
 	fail(r, &r->last);
+}
+
+/* Reports the causes that come without an answer. */
+static void on_look(uv_timer_t *timer)
+{
+	struct runner *r = timer->data;
+	cleanup_free char *failure = NULL;
+
+	if (!rpc_client_conn(r->client)) {
+		r->was_slow = false;
+		failure = start_failure_describe(r->options->statd.runtime_dir);
+		wait_report(&r->report,
+			failure ? failure : "statd is not running ('systemctl status netclaim-statd')");
+	} else if (r->is_asking && is_slow(r) && !r->was_slow) {
+		wait_report(&r->report, "statd prepares the devices, and may wait for a DHCP server or an IPv6 router");
+	}
 }
 
 /* --- the command -------------------------------------------------------------------------- */
@@ -296,8 +361,12 @@ static void serve(struct runner *r)
 	watch_signals(r);
 	(void)uv_timer_init(&r->loop, &r->retry);
 	(void)uv_timer_init(&r->loop, &r->patience);
-	r->retry.data = r->patience.data = r;
-	(void)uv_timer_start(&r->patience, on_patience, (uint64_t)r->options->wait_s * 1000, 0);
+	(void)uv_timer_init(&r->loop, &r->explaining);
+	r->retry.data = r->patience.data = r->explaining.data = r;
+	if (r->options->keeps_waiting)
+		(void)uv_timer_start(&r->patience, on_look, LOOK_MS, LOOK_MS);
+	else
+		(void)uv_timer_start(&r->patience, on_patience, (uint64_t)r->options->wait_s * 1000, 0);
 	r->listen = (struct rpc_listen){.name = "statd",
 		.uids = &r->statd.uid,
 		.n_uids = 1,
@@ -310,7 +379,7 @@ static void serve(struct runner *r)
 
 int run(const struct run_options *options, struct run_start *request, char **command)
 {
-	struct runner r = {.options = options, .request = request};
+	struct runner r = {.options = options, .request = request, .report = {.name = request->name}};
 	struct err err;
 
 	request->uid = random_uid();

@@ -1,0 +1,212 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# What systemd's dependencies cannot express about a netclaim@ unit, here called a holder, and the
+# services that need it. The units run this script as root.
+#
+# A service waits for its holder as a start job. That job is lost if the holder dies, and
+# it must not stay during a boot. Such a service is parked: its netclaim.waiting@ target is active
+# until the holder is ready. The target is part of the service, so `systemctl stop` ends the wait.
+set -uf
+
+RESOLVERS=/run/netclaim/resolv
+BOOT_GRACE_S=4 # a holder delays the boot by one to two times as much
+
+show() {
+	systemctl show --value --property="$1" -- "$2"
+}
+
+# The unit's job as "ID TYPE STATE", or nothing.
+job_of() {
+	id=$(show Job "$1")
+	[ -z "$id" ] ||
+		systemctl list-jobs --no-legend --full | awk -v id="$id" '$1 == id { print $1, $3, $4 }'
+}
+
+is_to_start() {
+	case $(job_of "$1") in *start*) return 0 ;; esac
+	return 1
+}
+
+# The units that cannot run without this one, each after those that need it in turn.
+dependents() (
+	for unit in $(show BoundBy,RequiredBy "$1"); do
+		case " $* " in *" $unit "*) continue ;; esac # dependencies may form a cycle
+		dependents "$unit" "$@"
+		printf '%s\n' "$unit"
+	done
+)
+
+holders_of() {
+	show BindsTo,Requires "$1" | tr ' ' '\n' | grep '^netclaim@'
+}
+
+instance_of() {
+	set -- "${1#*@}"
+	printf '%s\n' "${1%.service}"
+}
+
+# --- parked services -----------------------------------------------------------------------------
+
+is_parked() {
+	systemctl --quiet is-active "netclaim.waiting@$1.target"
+}
+
+park() {
+	systemctl start "netclaim.waiting@$1.target"
+}
+
+unpark() {
+	systemctl stop "netclaim.waiting@$1.target"
+}
+
+resume_services() {
+	for unit in $(dependents "$1"); do
+		is_parked "$unit" || continue
+		systemctl start --no-block -- "$unit"
+		unpark "$unit"
+	done
+}
+
+# Whether the unit ran until its holder died at this time, or was about to start.
+was_wanted() {
+	! is_to_start "$1" || return 0
+	case $(show ActiveState "$1") in active | activating | reloading) return 0 ;; esac
+	[ "$2" -gt 0 ] && [ "$(show ActiveExitTimestampMonotonic "$1")" -ge "$2" ]
+}
+
+# --- the resolver --------------------------------------------------------------------------------
+
+# The host's resolv.conf, with the servers of the holder's status if it names any. Otherwise with
+# the host's servers, but not those on its loopback interface. netclaim-run/resolver.c does the
+# same for a command.
+print_resolver() {
+	own=/etc/netns/$(instance_of "$1")/resolv.conf
+	if [ -e "$own" ]; then
+		cat "$own"
+		return
+	fi
+	grep -s '^\(search\|domain\|options\)[[:space:]]' /etc/resolv.conf
+	servers=$(show StatusText "$1" | sed -n 's/^holding .*; DNS servers: //p')
+	for file in /etc/resolv.conf /run/systemd/resolve/resolv.conf /run/NetworkManager/no-stub-resolv.conf; do
+		[ -n "$servers" ] || [ ! -r "$file" ] ||
+			servers=$(awk '/^nameserver[ \t]/ && $2 !~ /^(127\.|::1$|0\.0\.0\.0$)|%/ { print $2 }' "$file")
+	done
+	for server in $servers; do
+		echo "nameserver $server"
+	done
+}
+
+write_resolver() (
+	umask 022
+	mkdir -p "$RESOLVERS"
+	print_resolver "$1" >"$RESOLVERS/$(instance_of "$1")"
+)
+
+# --- the commands of the units -------------------------------------------------------------------
+
+holder_ready() {
+	write_resolver "$1"
+	resume_services "$1"
+}
+
+# A holder that nobody has stopped is restarted, unless its claim has a mistake.
+holder_ended() {
+	rm -f "$RESOLVERS/$(instance_of "$1")"
+	case "$(job_of "$1") $SERVICE_RESULT ${EXIT_STATUS-}" in
+	*restart*) ;;
+	*stop* | *exec-condition* | *" 78")
+		for unit in $(dependents "$1"); do
+			unpark "$unit"
+		done
+		;;
+	*)
+		died=$(show ExecMainExitTimestampMonotonic "$1")
+		for unit in $(dependents "$1"); do
+			! was_wanted "$unit" "$died" || park "$unit"
+		done
+		;;
+	esac
+}
+
+# A holder of an earlier release, which has run since before the update, has written no resolver.
+service_begins() {
+	for holder in $(holders_of "$1"); do
+		[ -e "$RESOLVERS/$(instance_of "$holder")" ] ||
+			! systemctl --quiet is-active "$holder" || write_resolver "$holder"
+	done
+}
+
+has_other_user() {
+	for unit in $(show BoundBy,RequiredBy,WantedBy "$1"); do
+		[ "$unit" != "$2" ] || continue
+		case $(show ActiveState "$unit") in
+		inactive | failed) is_to_start "$unit" || is_parked "$unit" || continue ;;
+		esac
+		return 0
+	done
+	return 1
+}
+
+service_ended() {
+	show Wants,Requires,BindsTo "$1" | grep -qFw "netclaim.owner@$1" || return 0
+	for holder in $(holders_of "$1"); do
+		# in this order: a holder that has died parks its services before it leaves this state
+		[ "$(show ActiveState "$holder")" != deactivating ] || continue
+		! is_parked "$1" || continue
+		! has_other_user "$holder" "$1" || continue
+		# systemd refuses the stop if the service is to start again
+		systemctl stop --no-block --job-mode=fail "$holder" 2>/dev/null ||
+			systemctl try-restart --no-block --job-mode=ignore-requirements "$holder"
+	done
+}
+
+cancel_start() {
+	job=$(job_of "$1")
+	case $job in *start*) systemctl cancel "${job%% *}" ;; esac
+}
+
+# Without its job the holder goes on waiting, and no target waits for it.
+leave_boot() {
+	parked=
+	for unit in $(dependents "$1"); do
+		is_to_start "$unit" || continue
+		echo "the boot continues without $unit, which starts when $1 is ready"
+		park "$unit" && cancel_start "$unit"
+		parked="$parked $unit"
+	done
+	cancel_start "$1"
+	case $(show SubState "$1") in
+	start-post | running) # holder_ready may have come too early
+		for unit in $parked; do
+			systemctl start --no-block -- "$unit"
+			unpark "$unit"
+		done
+		;;
+	esac
+}
+
+watch_boot() {
+	earlier=
+	while [ "$(systemctl show --value --property=FinishTimestampMonotonic)" = 0 ]; do
+		now=$(systemctl list-jobs --no-legend --full |
+			awk '$2 ~ /^netclaim@/ && $3 == "start" && $4 == "running" { printf " %s ", $2 }')
+		for holder in $now; do
+			case $earlier in *" $holder "*) leave_boot "$holder" ;; esac
+		done
+		earlier=$now
+		sleep $BOOT_GRACE_S
+	done
+}
+
+case ${1-} in
+holder-ready) holder_ready "$2" ;;
+holder-ended) holder_ended "$2" ;;
+service-begins) service_begins "$2" ;;
+service-ended) service_ended "$2" ;;
+watch-boot) watch_boot ;;
+*)
+	echo "$0 is run by netclaim's units: see netclaim(7)" >&2
+	exit 2
+	;;
+esac
+exit 0

@@ -1,0 +1,209 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A service of docs/host.md waits for its network, and its interface begins and ends with it."""
+
+import json
+
+import pytest
+
+import booted_host
+from booted_host import DHCP, FIXED, RANGE
+from procs import wait_for
+
+pytestmark = booted_host.MARKS
+second_tier = pytest.mark.second_tier("Debian package")
+
+ADDRESS = "192.168.1.53"
+HOLDER = "netclaim@web:lan"
+RELEASED_RECIPE = """[Unit]
+BindsTo=netclaim@{0}.service
+After=netclaim@{0}.service
+[Service]
+NetworkNamespacePath=/run/netns/{0}
+ExecStart=/usr/bin/sleep infinity
+"""
+
+
+def add_unit(host, name, text):
+    host.path(f"/etc/systemd/system/{name}.service").write_text(text)
+    host.sh(f"systemctl add-wants multi-user.target {name}")
+
+
+def add_released_service(host, name, instance="%N:lan"):
+    add_unit(host, name, RELEASED_RECIPE.format(instance))
+
+
+def state(host, unit):
+    return host.node.show(unit, "ActiveState")
+
+
+def wait_state(host, unit, wanted):
+    wait_for(lambda: state(host, unit) == wanted, 30, f"{unit} to be {wanted}")
+
+
+def wait_shown(host, unit, text):
+    def status():
+        return host.sh(f"systemctl status --full {unit}", check=False)
+
+    wait_for(lambda: text in status(), 60, lambda: f"'{text}' in\n{status()}")
+
+
+def is_running(host):
+    return host.sh("systemctl is-system-running", check=False) == "running\n"
+
+
+def wait_idle(host):
+    wait_for(lambda: not host.sh("systemctl list-jobs --no-legend"), 30, "the end of all jobs")
+
+
+def test_services_wait_for_the_carrier_and_the_boot_does_not(host):
+    host.write_configuration(RANGE)
+    host.add_service("web")
+    host.add_service("unwanted")
+    add_released_service(host, "old")
+    sleeps = "\n[Service]\nExecStart=sleep infinity\n"
+    add_unit(host, "proxy", "[Unit]\nRequires=web.service\nAfter=web.service" + sleeps)
+    add_unit(host, "last", "[Unit]\nAfter=multi-user.target" + sleeps)
+    host.cut_power()
+    host.boot(carrier=False)
+
+    wait_for(lambda: is_running(host), 60, "the end of the boot")
+    assert state(host, "last") == "active"
+    for unit in HOLDER, "web", "old":
+        wait_shown(host, unit, "carrier")
+    assert {state(host, unit) for unit in ("web", "old", "proxy")} == {"inactive"}
+    host.sh("systemctl stop unwanted")
+    wait_state(host, "netclaim@unwanted:lan", "inactive")
+
+    host.lan.set_carrier(True)
+    assert host.wait_address("web") != host.wait_address("old")
+    wait_state(host, "proxy", "active")
+    assert state(host, "unwanted") == "inactive"
+    assert "Dependency failed" not in host.node.journal()
+
+
+@second_tier
+def test_service_waits_for_one_cause_after_another(host):
+    host.write_configuration(DHCP | {"parent": "uplink"})
+    host.add_service()
+    host.sh("systemctl mask netclaim-statd")
+    host.cut_power()
+    host.boot(uplink=False)
+    wait_shown(host, "web", "statd is not running")
+    host.sh("systemctl unmask netclaim-statd; systemctl start netclaim-statd")
+    wait_shown(host, "web", "uplink")
+    host.add_uplink()
+    wait_shown(host, "web", "no DHCP server")
+    host.lan.serve()
+    assert host.wait_address(timeout=60)
+
+
+@second_tier
+def test_instance_of_a_network_waits_for_statd(host):
+    host.write_configuration(FIXED)
+    add_released_service(host, "web", "lan")
+    host.sh("systemctl mask --now netclaim-statd")
+    host.start("web")
+    wait_shown(host, "netclaim@lan", "waiting for statd")
+    host.sh("systemctl unmask netclaim-statd; systemctl start netclaim-statd")
+    assert host.wait_address(timeout=60) == ADDRESS
+
+
+@pytest.mark.parametrize(
+    "signal", ["KILL", pytest.param("TERM", marks=second_tier)], ids=lambda name: name
+)
+def test_services_return_when_their_holder_was_killed(host, signal):
+    host.configure(RANGE)
+    host.add_service("web")
+    for name in "old", "stopped":
+        add_released_service(host, name, "shared:lan")
+    host.sh("systemctl start web old stopped; systemctl stop stopped")
+    before = {name: host.wait_address(name) for name in ("web", "old")}
+    pids = {name: host.node.show(name, "MainPID") for name in before}
+
+    host.sh(f"systemctl kill --kill-whom=main --signal={signal} {HOLDER} netclaim@shared:lan")
+    for name, pid in pids.items():
+        wait_for(lambda n=name, p=pid: host.node.show(n, "MainPID") not in (p, "0"), 30, name)
+    assert {name: host.wait_address(name) for name in before} == before
+    assert state(host, "stopped") == "inactive"
+
+    host.sh(f"systemctl stop {HOLDER}")
+    wait_idle(host)
+    assert state(host, "web") == state(host, HOLDER) == "inactive"
+    host.sh(f"systemctl start {HOLDER}")
+    wait_idle(host)
+    assert state(host, "web") == "inactive"
+
+
+@second_tier
+def test_holder_is_killed_while_it_waits(host):
+    host.lan.set_carrier(False)
+    host.configure(FIXED)
+    host.add_service()
+    host.start("web")
+    wait_shown(host, HOLDER, "carrier")
+    host.sh(f"systemctl kill --kill-whom=main --signal=KILL {HOLDER}")
+    host.lan.set_carrier(True)
+    assert host.wait_address(timeout=30) == ADDRESS
+
+
+def test_mistakes_fail(host):
+    host.configure(RANGE)
+    host.sh("mkdir /etc/netclaim/run; echo 'spec: {devises: {}}' >/etc/netclaim/run/bad.yaml")
+    for name, instance, cause in ("one", "bad", "bad.yaml"), ("two", "two:lna", 'no network "lna"'):
+        add_released_service(host, name, instance)
+        host.sh(f"if systemctl start {name}; then exit 1; fi")
+        wait_state(host, f"netclaim@{instance}", "failed")
+        wait_shown(host, f"netclaim@{instance}", cause)
+
+
+def test_interface_ends_and_restarts_with_its_service(host):
+    host.configure(FIXED)
+    host.add_service()
+    host.sh("systemctl start web")
+    assert host.wait_address() == ADDRESS
+
+    host.configure(FIXED | {"address": "192.168.1.54/24"})
+    host.sh("systemctl restart web")
+    assert host.wait_address() == "192.168.1.54"
+
+    host.sh("systemctl stop web")
+    wait_state(host, HOLDER, "inactive")
+    assert not host.lan.answers("192.168.1.54")
+    assert json.loads(host.sh("statctl -o json allocations"))["allocations"] == []
+
+    host.sh("systemctl start web; systemctl kill --signal=KILL web")
+    wait_state(host, HOLDER, "inactive")
+
+    host.sh("systemctl start netclaim@lan")  # for a container
+    wait_idle(host)
+    assert host.lan.answers("192.168.1.54")
+
+
+@second_tier
+def test_service_that_crashes_is_restarted(host):
+    host.configure(FIXED)
+    host.add_service()
+    host.sh("mkdir /etc/systemd/system/web.service.d")
+    host.path("/etc/systemd/system/web.service.d/r.conf").write_text("[Service]\nRestart=always\n")
+    host.sh("systemctl daemon-reload; systemctl start web")
+    for _ in range(2):
+        pid = host.node.show("web", "MainPID")
+        host.sh("systemctl kill --signal=KILL web")
+        wait_for(lambda p=pid: host.node.show("web", "MainPID") not in (p, "0"), 30, "the restart")
+        assert host.wait_address() == ADDRESS
+
+
+@second_tier
+def test_shared_interface_ends_with_its_last_service(host):
+    host.configure(FIXED)
+    for name in "one", "two":
+        owner = "[Unit]\nWants=netclaim.owner@%N.service\n"
+        add_unit(host, name, RELEASED_RECIPE.format("shop:lan") + owner)
+    host.sh("systemctl start one two")
+    pid = host.node.show("two", "MainPID")
+    host.sh("systemctl restart one; systemctl stop one")
+    wait_idle(host)
+    assert host.node.show("two", "MainPID") == pid and host.lan.answers(ADDRESS)
+    host.sh("systemctl stop two")
+    wait_state(host, "netclaim@shop:lan", "inactive")
+    assert not host.lan.answers(ADDRESS)
