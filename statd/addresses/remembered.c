@@ -30,7 +30,7 @@ static RECORD(rec_entry, struct remembered_entry, "entry", check_entry, "what a 
 	REC_STR(struct remembered_entry, request, "request", REC_REQUIRED, MAX_LABEL,
 		check_dns_label, "in the command's claim"),
 	REC_IP(struct remembered_entry, address, "address", REC_OPTIONAL, MAX_TEXT,
-		check_ip_prefix, "from a range"),
+		check_ip_prefix, "from a range or a DHCP server"),
 	REC_STR(struct remembered_entry, address_space, "addressSpace", REC_OPTIONAL, MAX_TEXT,
 		NULL, "of the address"),
 	REC_STR(struct remembered_entry, device, "device", REC_OPTIONAL, MAX_LABEL,
@@ -127,8 +127,10 @@ void remembered_add_row(struct remembered *to, const struct alloc_row *row, bool
 	entry.address_space = learnt_of(row->config)->address_space;
 	LIST_FOR_EACH (const struct address_option, option,
 		&config_interface(row->config)->addresses) {
+		const enum address_origin origin = config_origin(row->config, option->address);
+
 		entry.address = option->address;
-		if (config_origin(row->config, option->address) == ORIGIN_RANGE)
+		if (origin == ORIGIN_RANGE || origin == ORIGIN_DHCP)
 			add_entry(to, &entry);
 	}
 }
@@ -272,6 +274,16 @@ bool remembered_find_oldest(const struct remembered *m, const char *space,
 	if (found)
 		*ret = ip_of(&found->address->prefix);
 	return found != NULL;
+}
+
+const char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row)
+{
+	LIST_FOR_EACH (const struct remembered_entry, entry, &m->entries)
+		if (is_of(entry, row->pod_claim_name, row->request) &&
+			is_in_space(entry, learnt_of(row->config)->address_space) &&
+			!rec_ip_is_v6(entry->address))
+			return entry->address->text;
+	return NULL;
 }
 
 size_t remembered_rank_device(

@@ -2,8 +2,9 @@
 #pragma once
 
 /*
- * What each name of netclaim-run had last: its addresses from ranges, and its devices if their MAC
- * addresses are their own. The list is a file in the claims directory, so it outlasts a boot.
+ * What each name of netclaim-run had last: its addresses from ranges and DHCP servers, and its
+ * devices if their MAC addresses are their own. The list is a file in the claims directory, so it
+ * outlasts a boot.
  *
  * An entry is a preference. It says nothing about whether its address is free, or still in a
  * range. Other names get a remembered address only if there is no other, first those of transient
@@ -56,6 +57,9 @@ bool remembered_find_own(const struct remembered *m, const char *name, const cha
 	const char *space, const struct ip_set *among, struct ip *ret);
 bool remembered_find_oldest(const struct remembered *m, const char *space,
 	const struct ip_set *among, struct ip *ret);
+
+/* The IPv4 address that a command's row asks a DHCP server for, borrowed; NULL: none. */
+const char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row);
 
 /* A request takes devices in ascending order of this number: its own, then those that no service
  * had, then those of other services. */

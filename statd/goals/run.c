@@ -147,6 +147,20 @@ static void remember(const struct run *run)
 	save_names(s);
 }
 
+void run_follow_leases(struct statd *s, const struct table_commit *commit)
+{
+	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
+		const struct alloc_row *before = change->old_rec, *now = change->new_rec;
+		const struct run *run;
+
+		if (!before || !now || !now->leased || str_equal(before->leased, now->leased))
+			continue;
+		run = find_run(s, now->pod_uid);
+		if (run && run->conn && !run->busy && !run->ending)
+			remember(run);
+	}
+}
+
 /* --- giving back -------------------------------------------------------------------------- */
 
 static void returned(struct run *run)
