@@ -6,6 +6,8 @@
 #include "common/base/util.h"
 #include "statd/check.h"
 #include "statd/cluster/cluster_id.h"
+#include "statd/reconfigure/config_file.h"
+#include "statd/reload.h"
 #include "statd/statd.h"
 
 static const struct cli_option options_table[] = {
@@ -14,6 +16,8 @@ static const struct cli_option options_table[] = {
 		"read the node's CiliumNetworkDriverNodeConfig from this YAML or JSON file instead of the API server")},
 	{CLI_OPTION(struct statd_options, check, "check", CLI_FLAG, NULL,
 		"report all mistakes in the files of --config and --claims-dir, and exit")},
+	{CLI_OPTION(struct statd_options, reload, "reload", CLI_FLAG, NULL,
+		"make the running statd apply the file of --config, and exit")},
 	{CLI_OPTION(struct statd_options, node_name, "node-name", CLI_TEXT, "NAME",
 		"the name of the Node; a configuration for another node is refused")},
 	{CLI_OPTION(struct statd_options, claims_dir, "claims-dir", CLI_PATH, "DIR",
@@ -122,13 +126,17 @@ int main(int argc, char **argv)
 	daemon_begin(&cli, argc, argv, &options, &options.base);
 	if (options.check)
 		return check_files(&options);
+	if (options.reload)
+		return reload_request(&options);
 	if (open_as(&statd, &loop, &options, &who, &err) < 0)
 		return daemon_cannot_start(&err);
-	if (options.standalone && statd.config.node_name)
-		cluster_id_of_host(&statd.cluster, statd.config.node_name);
 	privileges =
 		statd.cluster.access.server ? &statd_cluster_privileges : &statd_privileges;
-	if (privileges_drop(privileges, &who, &err) < 0 || confine(&statd, privileges, &err) < 0)
+	if (privileges_drop(privileges, &who, &err) < 0 || config_file_settle(&statd, &err) < 0)
+		return daemon_cannot_start(&err);
+	if (options.standalone)
+		cluster_id_of_host(&statd.cluster, statd.config.node_name);
+	if (confine(&statd, privileges, &err) < 0)
 		return daemon_cannot_start(&err);
 	(void)uv_loop_init(&loop);
 	daemon_init(&statd.daemon, &loop, statd_stop, &statd);

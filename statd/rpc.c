@@ -24,6 +24,7 @@
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"
 #include "statd/reconfigure/address_plugins.h"
+#include "statd/reconfigure/config_file.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/query.h"
 #include "statd/status/traffic.h"
@@ -380,13 +381,17 @@ static void serve_container_numa(
 		remote_cpus_check(s, request);
 }
 
-/* Root on the host can run commands with devices. The managers are root as well, but in groups of their
- * own. */
-static bool may_run(const struct statd *s, struct rpc_call *call)
+/* Whether the caller is root on the host. The managers are root as well, but in groups of their own. */
+static bool is_from_administrator(struct rpc_call *call)
 {
 	const struct rpc_peer *who = rpc_conn_peer(rpc_call_conn(call));
 
-	if (!s->stopping && who->uid != geteuid() && (who->uid != 0 || who->gid != 0)) {
+	return who->uid == geteuid() || (who->uid == 0 && who->gid == 0);
+}
+
+static bool may_run(const struct statd *s, struct rpc_call *call)
+{
+	if (!s->stopping && !is_from_administrator(call)) {
 		refuse(call, ERR_CONFLICT, "only root can run a command with devices");
 		return false;
 	}
@@ -403,6 +408,19 @@ static void serve_run_end(void *ctx, struct rpc_call *call, const void *request,
 {
 	if (may_run(ctx, call))
 		run_end(ctx, call, request);
+}
+
+/* Also before statd is ready: the new file may be what it waits for. */
+static void serve_config_reload(void *ctx, struct rpc_call *call, const void *request, int *fds)
+{
+	struct statd *s = ctx;
+
+	if (!is_from_administrator(call))
+		refuse(call, ERR_CONFLICT, "only root can reload the configuration");
+	else if (s->stopping || !table_is_initialized(s->tables.allocations))
+		refuse(call, ERR_UNAVAILABLE, "statd is starting or stopping");
+	else
+		config_file_reload(s, call, request, fds[0]);
 }
 
 static void serve_address_lost(
@@ -429,6 +447,7 @@ static const struct rpc_service front_services[] = {
 	{API_CONTAINER_NUMA, serve_container_numa},
 	{API_RUN_START, serve_run_start},
 	{API_RUN_END, serve_run_end},
+	{API_CONFIG_RELOAD, serve_config_reload},
 	{API_ADDRESS_LOST, serve_address_lost},
 };
 

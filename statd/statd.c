@@ -26,6 +26,7 @@
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"
+#include "statd/reconfigure/config_file.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/reconfigure/reconfigure.h"
@@ -60,6 +61,8 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 		config_status_changed(&s->cluster.status);
 	if (commit->table == s->tables.allocations)
 		health_changed(s, commit);
+	if (commit->table == s->tables.allocations)
+		run_follow_leases(s, commit);
 	publisher_changed(&s->publisher, commit);
 }
 
@@ -90,7 +93,7 @@ static void check_ready(struct statd *s)
 		return;
 	s->ready = true;
 	LOG(INFO, NO_FIELDS, "device and allocation tables initialized");
-	daemon_status("ready");
+	config_file_show_ready(s);
 	rpc_notify(peer_conn(&s->peers, PEER_DRAPLUGIND), API_FRONT_READY, &none);
 	rpc_notify(peer_conn(&s->peers, PEER_NRIHOOKD), API_FRONT_READY, &none);
 	rpc_notify(peer_conn(&s->peers, PEER_IPAM_DHCP), API_FRONT_READY, &none);
@@ -240,9 +243,8 @@ int statd_open(struct statd *s, uv_loop_t *loop, const struct statd_options *opt
 	*s = (struct statd){.loop = loop, .options = options, .started_ms = wall_ms()};
 	for (int i = 0; i < SOCKET_MAX; i++)
 		s->socket_fds[i] = -1;
-	if (options->config &&
-		config_load(options->config, options->node_name, &s->config, err) < 0)
-		return err_wrap(err, "configuration");
+	if (options->config && config_file_open(s, err) < 0)
+		return -1;
 	if (cluster_open(&s->cluster, options, &s->config, err) < 0)
 		return -1;
 	if (options->claims_dir && !(s->store = store_dir_new(loop, options->claims_dir, err)))
@@ -444,6 +446,7 @@ void statd_fini(struct statd *s)
 	history_fini(&s->history);
 	cluster_fini(&s->cluster);
 	reconfigure_fini(s);
+	config_file_fini(s);
 	peers_fini(&s->peers);
 	tables_fini(&s->tables);
 	config_fini(&s->config);

@@ -350,7 +350,7 @@ static void apply(
 static const struct {
 	const char *option;
 	size_t shortest;
-} abbreviated[] = {{"devinfo-dir", 1}, {"namespace", 3}, {"netns", 2}, {"output", 1}};
+} abbreviated[] = {{"devinfo-dir", 1}, {"namespace", 3}, {"netns", 2}, {"output", 1}, {"runtime-dir", 1}};
 
 #define MAX_ABBREVIATIONS 32
 

@@ -148,6 +148,8 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"chooses devices for a command, prepares them and attaches them to its network namespace; they are given back when the connection ends"},
 	[API_RUN_END] = {"run.end", "netclaim-run", "statd", &rec_run_end, &rec_empty, 45000, 0, 0,
 		true, "gives the devices of a command back"},
+	[API_CONFIG_RELOAD] = {"config.reload", "statd --reload", "statd", &rec_config_reload, &rec_empty, 60000, 1, 0,
+		true, "applies the configuration file, whose descriptor it has"},
 	[API_FRONT_READY] = {"front.ready", "statd", "front", &rec_empty, NULL, 0, 0, 0, true,
 		"both tables are initialised: register with the kubelet or runtime now"},
 	[API_CLAIM_EXPECTED] = {"claim.expected", "statd", "draplugind", &rec_claim_expected,

@@ -81,6 +81,8 @@ enum api_method {
 	/* netclaim-run -> statd, front.sock */
 	API_RUN_START,
 	API_RUN_END,
+	/* statd --reload -> statd, front.sock */
+	API_CONFIG_RELOAD,
 	/* statd -> draplugind, nrihookd */
 	API_FRONT_READY,
 	API_CLAIM_EXPECTED,

@@ -194,6 +194,10 @@ RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 	REC_STR(struct run_end, uid, "uid", REC_OPTIONAL, MAX_RUN_UID, check_dns_label,
 		"that of run.start; if unset, the connection's"));
 
+RECORD(rec_config_reload, struct config_reload, "reload", NULL, "a configuration file",
+	REC_STR(struct config_reload, path, "path", REC_REQUIRED, PATH_MAX, NULL,
+		"as in statd's option --config"));
+
 RECORD(rec_run_result, struct run_result, "devices", NULL, "answer to run.start",
 	REC_RECS(struct run_result, devices, "devices", REC_OPTIONAL,
 		RUN_MAX_CLAIMS *MAX_RESULTS, struct prepared_device, &rec_prepared_device,

@@ -117,6 +117,9 @@ struct run_start {
 struct run_end {
 	const char *uid; /* may be NULL: that of the connection's command */
 };
+struct config_reload {
+	const char *path; /* as in --config */
+};
 struct run_result {
 	struct REC_LIST(struct prepared_device) devices;
 	struct strlist networks;

@@ -735,28 +735,35 @@ static const struct manifest_object *find_named(const struct manifest *m, const 
 	return n == 1 ? found : NULL;
 }
 
-int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err)
+static int open_config(const struct manifest *m, const char *node_name, struct doc **ret, struct err *err)
 {
 	static const char *const kinds[] = {CONFIG_KIND, NULL};
-	cleanup_manifest struct manifest m = {0};
 	const struct manifest_object *object;
 
-	if (manifest_read(path, &m, err) < 0 || manifest_check(&m, err) < 0)
+	if (manifest_check(m, err) < 0)
 		return -1;
-	object = node_name ? find_named(&m, node_name) : NULL;
+	object = node_name ? find_named(m, node_name) : NULL;
 	if (!object)
-		object = manifest_find(&m, kinds, err);
-	return object ? manifest_open(&m, object, NULL, NULL, ret, err) : -1;
+		object = manifest_find(m, kinds, err);
+	return object ? manifest_open(m, object, NULL, NULL, ret, err) : -1;
 }
 
-int config_load(
-	const char *path, const char *node_name, struct node_config *ret, struct err *err)
+int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err)
 {
+	cleanup_manifest struct manifest m = {0};
+
+	return manifest_read(path, &m, err) < 0 ? -1 : open_config(&m, node_name, ret, err);
+}
+
+int config_parse(const char *name, const struct buf *text, const char *node_name,
+	struct node_config *ret, struct err *err)
+{
+	cleanup_manifest struct manifest m = {0};
 	struct doc *doc;
 	int outcome;
 
 	*ret = (struct node_config){0};
-	if (config_read(path, node_name, &doc, err) < 0)
+	if (manifest_parse(name, text->data, text->len, &m, err) < 0 || open_config(&m, node_name, &doc, err) < 0)
 		return -1;
 	outcome = config_decode(doc_root(doc), doc, node_name, ret, err);
 	doc_free(doc);

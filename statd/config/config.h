@@ -75,9 +75,9 @@ json_t *config_long_form(const json_t *root);
 /* Parses the configuration in a file, which may have other objects, too. Of several configurations
  * it takes that of node_name, which may be NULL. ERR_NOT_FOUND when there is no such file. */
 int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err);
-/* Reads and decodes it. */
-int config_load(
-	const char *path, const char *node_name, struct node_config *ret, struct err *err);
+/* Decodes the text of such a file. name is for errors. */
+int config_parse(const char *name, const struct buf *text, const char *node_name,
+	struct node_config *ret, struct err *err);
 void config_fini(struct node_config *config);
 
 /* Borrowed; NULL: the manager is not enabled. */

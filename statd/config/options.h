@@ -29,6 +29,7 @@ struct statd_options {
 	const char *state_dir; /* NULL: "state" below the runtime directory */
 	const char *user;
 	bool check;           /* only check the configuration and the claims */
+	bool reload;          /* only pass the configuration to the statd that runs */
 	int64_t prepare_wait_s; /* the longest wait of a prepare for what is on its way */
 	int64_t status_delay_ms; /* how long the status of a claim waits for the pod's sandbox */
 	int64_t withdraw_after_s; /* how long a front may be away before devices are not offered; 0: for ever */

@@ -96,17 +96,25 @@ struct examples_of_node {
 	bool is_due; /* an input may have changed, and the round has not ended */
 };
 
+/* See reconfigure/config_file.h. */
+struct config_file {
+	struct buf text; /* of the start, until it is saved */
+	char *refusal;   /* why the file is not in use; NULL: it is */
+};
+
 struct statd {
 	uv_loop_t *loop;
 	struct daemon daemon;
 	const struct statd_options *options;
 	struct node_config config;
+	struct config_file config_file;
 	bool configured; /* config is valid, and store exists */
 	/* what of a changed configuration is not applied, see reconfigure.c */
 	char *wanted_driver; /* another driverName; NULL: none */
 	struct strlist empty_pools; /* as they were last logged */
 	char *refusals[MANAGERS_MAX]; /* by role: why a manager refuses its section, or NULL */
 	unsigned n_configuring;       /* calls of manager.configure that are under way */
+	struct rpc_call *reload_call; /* waits for these calls; NULL: none does */
 	char *waiting;   /* what the start waits for, for people; NULL: nothing */
 	struct cluster cluster;
 	struct events events;

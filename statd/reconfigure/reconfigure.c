@@ -138,6 +138,8 @@ static void on_configured(
 		/* it gets its configuration when it connects again */
 		rpc_conn_close(conn, "the changed configuration did not reach it");
 	}
+	if (s->reload_call)
+		reconfigure_answer(s, take_ptr(s->reload_call));
 }
 
 static void configure_manager(struct statd *s, enum peer_role manager)
@@ -282,6 +284,27 @@ static void add_refusals(const struct statd *s, struct lacks *to)
 				peer_role_name((enum peer_role)m), s->refusals[m]);
 }
 
+void reconfigure_answer(struct statd *s, struct rpc_call *call)
+{
+	cleanup_lacks struct lacks lacks = {0};
+	const struct empty none = {0};
+	struct err err;
+
+	if (s->n_configuring > 0) {
+		s->reload_call = call;
+		return;
+	}
+	if (s->wanted_driver)
+		add_driver(s, &lacks);
+	add_refusals(s, &lacks);
+	if (lacks.n == 0) {
+		rpc_reply(call, &none, NULL);
+		return;
+	}
+	(void)err_set(&err, ERR_CONFLICT, "%s is applied only in part: %s", s->options->config, lacks.v[0].message);
+	rpc_reply_err(call, &err);
+}
+
 static void add_unsafe_pools(const struct statd *s, struct lacks *to)
 {
 	struct err err;
@@ -302,8 +325,19 @@ static bool lacks_eviction(const struct statd *s)
 	return false;
 }
 
+char *reconfigure_file_note(const struct statd *s)
+{
+	if (!s->config_file.refusal)
+		return NULL;
+	return xasprintf("the last accepted configuration is in use, because the file was refused: %s", s->config_file.refusal);
+}
+
 void reconfigure_notes(const struct statd *s, struct lacks *to)
 {
+	cleanup_free char *of_file = reconfigure_file_note(s);
+
+	if (of_file)
+		(void)lacks_add(to, "refused", NULL, NULL, "%s", of_file);
 	if (s->wanted_driver)
 		add_driver(s, to);
 	add_refusals(s, to);

@@ -15,6 +15,10 @@ void reconfigure_begin(struct statd *s);
 /* Replaces the node's configuration, and takes the members of next. ctx is the struct statd. */
 void reconfigure_apply(void *ctx, struct node_config *next);
 
+/* Answers the call once no manager is being configured: with an error if a part of the configuration
+ * is not applied. */
+void reconfigure_answer(struct statd *s, struct rpc_call *call);
+
 /* Which of the processes for addresses are needed, by the configured pools. */
 void expect_address_peers(struct statd *s);
 
@@ -22,6 +26,8 @@ void expect_address_peers(struct statd *s);
  * it was. */
 bool manager_is_wanted(const struct statd *s, enum peer_role manager);
 
+/* A sentence for users if the file of --config is not in use, which the caller frees; otherwise NULL. */
+char *reconfigure_file_note(const struct statd *s);
 /* Adds what is not applied and does not resolve by itself, a sentence each. */
 void reconfigure_notes(const struct statd *s, struct lacks *to);
 /* The manager has the present configuration. */

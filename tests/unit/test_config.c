@@ -454,23 +454,19 @@ END_TEST
 
 START_TEST(file)
 {
-	static const char text[] = MANAGERS "    dummy: {enabled: true, count: 3}\n";
-	char path[] = "/tmp/netclaim-config-XXXXXX";
+	cleanup_buf struct buf text = BUF_INIT;
 	struct node_config config;
 	struct err err = ERR_INIT;
-	int fd = mkstemp(path);
+	struct doc *doc;
 
-	ck_assert_int_ge(fd, 0);
-	ck_assert_int_eq(write(fd, text, strlen(text)), (ssize_t)strlen(text));
-	(void)close(fd);
+	ck_assert_int_eq(config_parse("empty.yaml", &text, NULL, &config, &err), -1);
+	buf_puts(&text, MANAGERS "    dummy: {enabled: true, count: 3}\n");
 	ck_assert_msg(
-		config_load(path, "worker-node-1", &config, &err) == 0, "%s", err.message);
+		config_parse("node.yaml", &text, "worker-node-1", &config, &err) == 0, "%s", err.message);
 	ck_assert_ptr_nonnull(config_section(&config, MANAGER_DUMMY));
 	config_fini(&config);
-	ck_assert_int_eq(unlink(path), 0);
-	ck_assert_int_eq(config_load(path, NULL, &config, &err), -1);
+	ck_assert_int_eq(config_read("/nowhere/node.yaml", NULL, &doc, &err), -1);
 	ck_assert_int_eq(err.kind, ERR_NOT_FOUND);
-	config_fini(&config);
 }
 END_TEST
 

@@ -15,6 +15,7 @@ from procs import BUILD
         ("draplugind", "devinfo-dir", 1),
         ("statctl", "namespace", 3),
         ("statctl", "output", 1),
+        ("statd", "runtime-dir", 1),
     ],
 )
 def test_abbreviation(program, option, shortest):

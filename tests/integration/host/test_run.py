@@ -344,3 +344,82 @@ def test_without_statd(host):
     host.statd.stop()
     ran = host.run("--wait", "1", "--claim", host.claim(), "--", "true")
     assert ran.returncode == 125 and "cannot reach statd" in ran.stderr
+
+
+def hold(host, name, netns):
+    """A service, as netclaim@.service starts it. Returns the process and its device."""
+    process = subprocess.Popen(host.argv("--network=try-out", "--name", name, "--netns", netns.path), stderr=subprocess.PIPE, text=True)
+    host.started.append(process)
+    return process, process.stderr.readline().split()[3]
+
+
+def test_a_service_keeps_the_device_whose_mac_address_it_has(host):
+    with NamedPod() as first, NamedPod() as second:
+        services = [hold(host, "web", first), hold(host, "wiki", second)]
+        assert [device for _, device in services] == ["dummy0", "dummy1"]
+        for process, _ in services:
+            process.terminate()
+            process.wait(20)
+        assert " is dummy0 " in host.run("--network=try-out", "--", "true").stderr
+        host.statd.kill()
+        host.statd = host.start_statd()
+        host.wait_working()
+        assert [hold(host, "wiki", second)[1], hold(host, "web", first)[1]] == ["dummy1", "dummy0"]
+        for process in host.started:
+            process.terminate()
+        host.wait_clean()
+
+
+def test_a_service_waits_for_the_devices_of_its_predecessor(host):
+    """It would get other addresses as web-2."""
+    with NamedPod() as earlier, NamedPod() as netns:
+        process, _ = hold(host, "web", earlier)
+        host.statd.kill()
+        process.kill()
+        process.wait()
+        uid = json.loads(next(host.claims_dir.glob("netclaim-run_*-0.json")).read_text())["status"]["reservedFor"][0]["uid"]
+        host.statd = host.start_statd()
+        host.wait_working()
+        ran = host.run("--wait=1", "--network=try-out", "--name=web", "--netns", netns.path)
+        assert ran.returncode == 125 and "the last command named web are not free yet" in ran.stderr
+        mprpc.connect(host.runtime_dir / "front.sock").call("run.end", {"uid": uid})
+        process, device = hold(host, "web", netns)
+        assert (device, [row["PodClaimName"] for row in host.rows()]) == ("dummy0", ["web"])
+        process.terminate()
+        host.wait_clean()
+
+
+def reload(host, path=None):
+    argv = [procs_module.BUILD / "statd", "--reload", "--config", path or host.config_path, "--runtime-dir", host.runtime_dir,
+            "--user", procs_module.STATD_USER]
+    done = subprocess.run(argv, capture_output=True, text=True, timeout=30, check=False)
+    return done.returncode, done.stderr
+
+
+def test_reload(host):
+    process, _ = host.begin("--claim", host.claim())
+    host.configure(nc.config({"dummy": {"enabled": True, "count": 3}}, [{"name": "other", "filter": {"deviceManagers": ["dummy"]}}]))
+    assert reload(host) == (0, "")
+    wait_for(lambda: host.status()["devices"] == 3, 20, "the third device")
+    assert host.run("--network=other", "--network=other", "--", "true").returncode == 0
+    process.communicate("", 20)
+    host.wait_clean()
+
+
+@pytest.mark.parametrize("change, message", [
+    ({"spec": {"pols": []}}, "spec.pols"),
+    ({"metadata": {"name": "other"}}, "to other needs a restart of statd"),
+    ({"spec": CONFIG["spec"] | {"driverName": "other.example.com"}}, "is applied only in part: spec.driverName"),
+])
+def test_reload_that_fails(host, change, message):
+    host.configure(CONFIG | change)
+    status, said = reload(host)
+    assert status == 1 and message in said, said
+    assert any(message.rpartition(": ")[2] in note for note in host.status()["notes"])
+    assert host.run("--network=try-out", "--", "true").returncode == 0
+    host.wait_clean()
+
+
+def test_reload_of_another_file(host):
+    status, said = reload(host, host.claim())
+    assert status == 1 and "statd was not started with --config" in said
