@@ -48,7 +48,7 @@ statd can run in a runtime directory.
 *--config*=_FILE_
 	Read the node's CiliumNetworkDriverNodeConfig from this YAML or JSON file instead of the API server.
 
-	It is read once: restart statd after a change.
+	After a change of the file, see *--reload*.
 
 *--check*
 	Report all mistakes in the files of *--config* and *--claims-dir*, and exit.
@@ -58,6 +58,14 @@ statd can run in a runtime directory.
 	warning. Mistakes that involve several fields, such as two pools with the same name, are found only when
 	each field is valid by itself. The option changes nothing, so you can use it while statd runs, and as
 	any user who can read the files.
+
+*--reload*
+	Make the running statd apply the file of *--config*, and exit.
+
+	Run it as root, with the *--config*, *--runtime-dir* and *--user* of the running statd. _systemctl
+	reload netclaim-statd_ does that. The exit status is 0 if statd has applied the whole file. Otherwise
+	it is 1, and the reason is printed. Other options, _metadata.name_ and _spec.driverName_ change only
+	with a restart. Without *--config* there is nothing to reload, and the exit status is 0.
 
 *--node-name*=_NAME_
 	The name of the Node; a configuration for another node is refused.
@@ -402,14 +410,20 @@ another CRD has replaced netclaim's. *netclaim-operatord*(8) describes the Event
 In a cluster, a changed configuration takes effect without a restart. This covers the pools, the
 devices of each device manager, and the registration with the kubelet. A device in a running pod
 gets the changed parameters of its pool, see *netclaim*(5). If the new configuration no longer
-has that device or pool, the pod keeps the device, but statd no longer offers it. statd reads
-the file of *--config* only at startup, so restart statd after you change that file.
+has that device or pool, the pod keeps the device, but statd no longer offers it. A change
+of the file of *--config* takes effect in the same way with *--reload*.
 
 statd refuses a configuration with a mistake as a whole, and keeps using the last configuration
 that it accepted. It keeps that configuration in its state directory for a restart, and in the member _lastGood_ of the
 condition *Accepted* for a reboot, if it has at most 512 KiB. Only the ranges come from the refused configuration, where they are valid
 and in the same subnets, because another node may have got the former addresses. The
 status of the NodeConfig, the log and *statctl status* report the mistake, and the generation that is in force.
+
+A reload refuses a file with a mistake as a whole, too. With *--standalone*, statd keeps a copy of
+the last file that it accepted, and starts with that copy if the file is invalid, empty or
+unreadable. The log, _systemctl status netclaim-statd_ and *statctl status* then report the mistake
+until a reload or restart accepts the file. statd does not start if the file was deleted, or if
+there is no copy.
 
 If somebody replaces netclaim's CRD with another CRD, the API server hides the fields that the
 other CRD does not define. statd then keeps the last complete configuration, also across a
@@ -584,6 +598,14 @@ _/run/netclaim/start-failure_
 	*netclaim-run*(1) show it until statd starts or the configuration file changes. The file has mode 0640
 	and the group of _query.sock_.
 
+_.accepted.yaml_ in the claims directory
+	With *--standalone*, the copy of the last accepted configuration file. It has mode 0600.
+
+_.names.json_ in the claims directory
+	The addresses and devices that each name of *netclaim-run*(1) had last, in at most 2048 entries and
+	2 MiB. statd syncs the file before a command starts. To forget all names, stop statd and delete the
+	file. If statd cannot read it, statd logs a warning and begins a new one.
+
 _/run/netclaim/state_
 	The state directory (*--state-dir*). It records which devices this node has prepared,
 	which pods have them, and how to restore their settings. It survives a restart of any
@@ -622,7 +644,8 @@ Do not delete the state directory, or files in it, while pods with devices run. 
 update netclaim. Without the directory, statd knows only what the claims' status says. It then
 overlooks a device whose claim was deleted or replaced, or whose status was not yet written.
 statd would offer that device to other claims while a pod still has it, and would not restore
-its settings when the pod ends.
+its settings when the pod ends. statd treats the commands of *netclaim-run*(1) as ended, as after a
+reboot.
 
 If the directory is deleted while statd runs, statd prepares and attaches nothing until you
 restart it. To start afresh, drain the node, stop statd, and delete the directory. A reboot has
@@ -655,7 +678,8 @@ resolve this:
 	signal ends the process at once.
 
 *SIGHUP*
-	Log that changed options and files take effect at the next start, and continue.
+	Log that changed options and files take effect at the next start, and continue. To apply the
+	configuration file, use *--reload*.
 
 # EXIT STATUS
 

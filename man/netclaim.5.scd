@@ -880,7 +880,8 @@ A static address of a claim is not given to another pod of the same node.
 A pod that is created again under its name, or uses the same claim, gets its last address on that node if the
 address is free. This is not guaranteed: statd remembers only the last 2048 freed addresses, forgets them when it
 restarts, and the operator may move a free address to another node. Other pods first get addresses that have never
-been used, and then the address that has been free the longest.
+been used, and then the address that has been free the longest. On a host without Kubernetes, a name keeps its
+address also over a reboot, see *netclaim-run*(1).
 
 ```
   addressPools:

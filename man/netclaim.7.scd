@@ -330,7 +330,9 @@ _STATD\_OPTIONS_.
 :  systemd-sysusers; systemd-tmpfiles --create; systemctl daemon-reload
 |  start now and at each boot
 :  systemctl enable --now netclaim.target
-|  apply a changed file or option
+|  apply a changed _config.yaml_
+:  systemctl reload netclaim-statd
+|  apply a changed option or _kubeconfig_
 :  systemctl restart netclaim.target
 |  use IPAM plugins on a host that is not standalone
 :  systemctl enable --now netclaim-ipam-cni
@@ -338,6 +340,10 @@ _STATD\_OPTIONS_.
 :  systemctl enable --now netclaim-ipam-dhcp
 |  turn off one daemon
 :  systemctl mask --now netclaim-dmgr-sriov
+
+A reload fails if statd refuses the file, and _systemctl status netclaim-statd_ shows the mistake. A
+reload of _netclaim.target_ does the same, and reports a failure as a canceled job. It does nothing
+while statd is not running.
 
 systemd restarts a daemon one second after it has exited. It also restarts a daemon that has not
 responded for a minute. The other daemons keep running meanwhile. When you stop draplugind, the
