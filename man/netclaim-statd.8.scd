@@ -105,6 +105,12 @@ statd can run in a runtime directory.
 *--kube-context*=_NAME_
 	Use this context of the kubeconfig instead of its current one.
 
+*--token-dir*=_DIR_
+	Where statd saves the token of the kubeconfig after it has renewed it. The default is
+	_/var/lib/netclaim/token_.
+
+	The directory must exist when statd starts, and belong to the user of *--user*. See *Credentials*.
+
 *--service-account-dir*=_DIR_
 	The directory of the container's token and certificate authority. The default is
 	_/var/run/secrets/kubernetes.io/serviceaccount_.
@@ -272,6 +278,24 @@ ResourceSlices
 	From Kubernetes 1.36, statd also moves the devices of a busy pool forward. It does so
 	when more than max(64, 9 × the number of pools) free devices come before that pool's
 	first free device. Such a move rewrites all slices of the node.
+
+## Credentials
+
+The kubelet renews the token of a pod. statd renews the token of *--kubeconfig* if it belongs to a
+ServiceAccount and is bound to a Node. That needs the permission in _k8s/token-renewal.yaml_.
+
+statd asks for a new token when it starts, when the installed token changes, and after a fifth of the
+token's lifetime, at least once a day. It asks for the lifetime of the installed token, but for at most
+365 days. After a failure it retries, with pauses that grow from a second to at most an hour.
+
+statd never changes the installed token. It saves the new one as the file _token_ in *--token-dir*, with mode
+0600. After a power cut, that file has the old or the new token. statd uses the installed token instead if that
+was issued later, is for another ServiceAccount or Node, or is still valid while the saved one has expired.
+An expired token cannot be renewed.
+
+*statctl status* has a note while the renewal fails. It also has one in the last seven days of a client
+certificate, or of a token that statd cannot renew, even if another program would replace the file in time.
+*netclaim-metrics*(7) has the time of the end. The end of a token that is no JSON Web Token is unknown.
 
 ## Writes to the API server
 

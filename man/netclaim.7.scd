@@ -421,7 +421,8 @@ uses them.
 Under systemd, the daemons log to the journal, with structured fields. Otherwise they log to
 standard error, one line for each message. All daemons use the same fields: _claim_, _pod_,
 _sandbox_, _device_, _pool_, _manager_, _peer_, _method_ and _err_. The values of _claim_ and
-_pod_ are UIDs. In the journal the fields are named _NETCLAIM\_CLAIM_ and so on. This command
+_pod_ are UIDs. In the journal the fields are named _NETCLAIM\_CLAIM_ and so on. The
+message repeats them in parentheses, and ends with the cause, _err_. This command
 shows the messages of all daemons about one claim:
 
 ```
@@ -433,9 +434,11 @@ The messages about attaching and detaching concern all claims of a pod. Find the
 
 For more detail start a process with *--log-level* *debug*.
 
-statd can refuse a daemon, for example a device manager that the configuration does not enable.
-That daemon logs the reason once and keeps running. It tries again after pauses that grow from 1
-to 8 seconds.
+A healthy start logs no warning. A daemon that waits for statd, the kubelet or the container runtime
+to start logs that at the level _info_, and so does a device manager that the configuration does not enable.
+
+statd can refuse a daemon, for example a second instance. That daemon logs the reason once and keeps
+running. It tries again after pauses that grow from 1 to 8 seconds.
 
 # TROUBLESHOOTING
 

@@ -28,6 +28,8 @@ static const struct cli_option options_table[] = {
 		"how to connect to the API server; by default as a container of the cluster")},
 	{CLI_OPTION(struct statd_options, kube_context, "kube-context", CLI_TEXT, "NAME",
 		"use this context of the kubeconfig instead of its current one")},
+	{CLI_OPTION(struct statd_options, token_dir, "token-dir", CLI_PATH, "DIR",
+		"where statd saves the token of the kubeconfig after it has renewed it")},
 	{CLI_OPTION(struct statd_options, service_account_dir, "service-account-dir", CLI_PATH,
 		"DIR", "the directory of the container's token and certificate authority")},
 	{CLI_OPTION(struct statd_options, unknown_parameters, "unknown-parameters", CLI_TEXT,
@@ -87,6 +89,7 @@ static int confine(const struct statd *s, const struct privileges *privileges, s
 	return privileges_confine(privileges,
 		PLACES(PLACE("claims-dir", s->options->claims_dir),
 			{.name = "state-dir", .dir_fd = s->records.dir_fd},
+			PLACE("token-dir", s->options->kubeconfig ? s->options->token_dir : NULL),
 			{.name = "access-dir", .paths = &dirs}),
 		err);
 }
@@ -111,6 +114,7 @@ int main(int argc, char **argv)
 		.runtime_dir = "/run/netclaim",
 		.user = "netclaim",
 		.service_account_dir = KUBE_SERVICE_ACCOUNT_DIR,
+		.token_dir = "/var/lib/netclaim/token",
 		.unknown_parameters = "refuse",
 		.prepare_wait_s = PREPARE_WAIT_S,
 		.status_delay_ms = STATUS_ATTACH_MS,

@@ -17,6 +17,7 @@ static const struct file_rule files[] = {
 static const struct file_rule cluster_files[] = {
 	{"<state-dir>", KEEP_FILES, 0},
 	{"<claims-dir>", KEEP_FILES, 0},
+	{"<token-dir>", KEEP_FILES, 0},
 	KUBE_FILE_RULES,
 };
 

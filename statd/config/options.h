@@ -24,6 +24,7 @@ struct statd_options {
 	bool standalone;        /* no kubelet and no runtime are expected */
 	const char *claims_dir; /* NULL: read claims from the API server */
 	const char *kubeconfig, *kube_context, *service_account_dir;
+	const char *token_dir; /* for the renewed token of a kubeconfig */
 	const char *unknown_parameters; /* refuse or warn */
 	const char *runtime_dir;
 	const char *state_dir; /* NULL: "state" below the runtime directory */
