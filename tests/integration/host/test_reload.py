@@ -34,7 +34,7 @@ def expect_refusal(host, mistake):
 
 
 def test_typing_error(host):
-    host.lan.serve("--dhcp-option=58,2", "--dhcp-option=59,60")
+    host.lan.serve("--dhcp-option=58,3", "--dhcp-option=59,60")
     host.configure(RANGE)
     host.sh("statctl status --wait=30")
     statd = host.node.show("netclaim-statd", "MainPID")
