@@ -106,6 +106,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, awaits_gateway, "awaitsGateway", REC_OPTIONAL,
 			"defaultRoute is Preferred, and the network has no gateway for that route yet")),
+	PARAMETER_PART(NULL,
+		REC_BOOL(struct learnt, needs_default, "needsDefault", REC_OPTIONAL,
+			"the link is a command's, and gets a default route unless defaultRoute is None")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

@@ -208,6 +208,7 @@ struct learnt {
 	struct strlist outranked;
 	struct rec_bool has_vlan_of_network;
 	struct rec_bool awaits_gateway; /* for a preferred default route: statd/addresses/claim_routes.c */
+	struct rec_bool needs_default;  /* for a command, which has no eth0: statd/plan/claim_plan.c */
 	char *entry_interface; /* of a device on vfio-pci, so that operatord finds its entry in the annotation */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */

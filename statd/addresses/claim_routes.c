@@ -416,16 +416,21 @@ static void use_distant_gateway(const struct address_pool *pool,
 	rec_fini(&rec_device_config, &written);
 }
 
-/* These options are of no use without a default route. */
-static bool lacks_default_route(const struct device_config *config, bool v6)
+static bool wants_default_route(const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
 
+	return options->default_route.set ? options->default_route.v != DEFAULT_ROUTE_NONE
+					  : learnt_of(config)->needs_default.v;
+}
+
+/* These options are of no use without a default route. */
+static bool lacks_default_route(const struct device_config *config, bool v6)
+{
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (route_is_default(route) && route_is_ipv6(route) == v6)
 			return false;
-	return config_routes_by_source(config) ||
-	       (options->default_route.set && options->default_route.v != DEFAULT_ROUTE_NONE);
+	return config_routes_by_source(config) || wants_default_route(config);
 }
 
 /* The network's gateway replaces the router of an offered default route. */
@@ -520,14 +525,11 @@ static bool runs_without_default(
 static void add_offered_default(const struct address_result *offer,
 	const struct device_config *before, bool v6, struct device_config *config)
 {
-	const struct interface_options *options = config_interface(config);
 	const char *router = router_in_routes(offer, v6, false);
 	struct route_option *route;
 
-	if (!router || !options->default_route.set ||
-		options->default_route.v == DEFAULT_ROUTE_NONE ||
-		!lacks_default_route(config, v6) || config->routes.n >= MAX_LINK_ROUTES ||
-		runs_without_default(before, config, v6))
+	if (!router || !wants_default_route(config) || !lacks_default_route(config, v6) ||
+		config->routes.n >= MAX_LINK_ROUTES || runs_without_default(before, config, v6))
 		return;
 	add_default_route(config, router);
 	route = &config->routes.v[config->routes.n - 1];
@@ -604,6 +606,28 @@ void routes_describe(const struct address_source *source, const struct device_co
 	note_awaited_gateway(source, before, config);
 	if (source->pool && source->pool->discovery.v)
 		add_discovery_routes(config);
+}
+
+bool routes_may_have_default(
+	const struct address_pool_list *pools, const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+	const struct address_pool *pool = pools ? pool_named_in(pools, config) : NULL;
+
+	if (options->default_route.set)
+		return options->default_route.v != DEFAULT_ROUTE_NONE;
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route_is_default(route))
+			return true;
+	if (has_own_routes(config))
+		return false;
+	for (size_t i = 0; pool && i < pool->routes.n; i++)
+		if (route_is_default(&pool->routes.v[i]))
+			return true;
+	if (options->source_routing.v || options->addressing.v == ADDRESSING_INHERIT)
+		return true;
+	return pool ? (pool->dhcp || pool->ipam) && !pool->routes.v
+		    : options->addressing.v == ADDRESSING_DHCP;
 }
 
 void routes_describe_mtu(const struct address_result *offer, struct device_config *config)

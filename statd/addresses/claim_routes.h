@@ -33,6 +33,10 @@ bool routes_fit_source(const struct address_source *source, const struct device_
  * NULL for a new link. */
 void routes_describe(const struct address_source *source, const struct device_config *before,
 	struct device_config *config);
+/* Whether a link that has no addresses yet may get a default route from its parameters, its address pool,
+ * a plugin or a DHCP server. pools may be NULL. */
+bool routes_may_have_default(
+	const struct address_pool_list *pools, const struct device_config *config);
 /* Sets or clears the MTU that the link has from its DHCP server. offer may be NULL. */
 void routes_describe_mtu(const struct address_result *offer, struct device_config *config);
 

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "statd/addresses/claim_routes.h"
 #include "statd/plan/claim_annotation.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/plan/claim_capacity.h"
@@ -516,6 +517,29 @@ static int check_item(const struct making *m, size_t at, struct err *err)
 	return 0;
 }
 
+/* A command has no eth0, so its links get default routes. A link gets none if that could come
+ * before one that the configuration gives to another link. */
+static void plan_default_routes(const struct making *m)
+{
+	const struct plan *plan = m->plan;
+
+	for (size_t i = 0; i < plan->n_items; i++) {
+		struct plan_item *item = &plan->items[i];
+		bool is_needed = !item->reuse && !config_driver(&item->config) &&
+				 (!config_is_member(&item->config) || config_is_first_member(&item->config));
+
+		for (size_t k = 0; k < plan->n_items; k++) {
+			const struct plan_item *other = &plan->items[k];
+
+			is_needed &= k == i ||
+				     !routes_may_have_default(m->rules->address_pools,
+					     other->reuse ? other->reuse->config : &other->config);
+		}
+		if (is_needed)
+			config_learnt(&item->config)->needs_default = (struct rec_bool){true, true};
+	}
+}
+
 static int make(struct making *m, struct err *err)
 {
 	struct plan *plan = m->plan;
@@ -536,7 +560,11 @@ static int make(struct making *m, struct err *err)
 	for (size_t i = 0; i < plan->n_items; i++)
 		if (check_item(m, i, err) < 0)
 			return plan_item_error(&plan->items[i], err);
-	return plan_check_multus(plan, err) < 0 ? -1 : plan_settle_bonds(plan, m->tables, err);
+	if (plan_check_multus(plan, err) < 0 || plan_settle_bonds(plan, m->tables, err) < 0)
+		return -1;
+	if (m->rules->is_command)
+		plan_default_routes(m);
+	return 0;
 }
 
 /* Reduces a plan that could not be made to its stale allocations. */
