@@ -44,6 +44,8 @@ void lease_result(const struct lease *lease, struct address_result *ret)
 
 	*ret = (struct address_result){.mtu = {lease->mtu, lease->mtu != 0}, .seconds = {lease->seconds, true}};
 	strlist_add(&ret->addresses, ip_prefix_text(&own).s);
+	for (size_t i = 0; i < lease->n_dns_servers; i++)
+		strlist_add_once(&ret->dns_servers, lease_text(lease->dns_servers[i]).s);
 	ret->routes.v = xcalloc(lease->n_routes, sizeof(*ret->routes.v));
 	for (size_t i = 0; i < lease->n_routes; i++)
 		ret->routes.v[ret->routes.n++] = route_of(&own, &lease->routes[i]);

@@ -25,6 +25,8 @@ struct lease {
 	uint16_t mtu;                        /* 0: the server names none */
 	struct lease_route routes[MAX_LINK_ROUTES];
 	size_t n_routes;
+	struct in_addr dns_servers[MAX_DNS_SERVERS];
+	size_t n_dns_servers;
 	bool has_bad_routes; /* the option with routes is damaged, and was ignored */
 };
 

@@ -36,6 +36,7 @@ enum option {
 	PAD = 0,
 	SUBNET_MASK = 1,
 	ROUTERS = 3,
+	DNS_SERVERS = 6,
 	HOST_NAME = 12,
 	INTERFACE_MTU = 26,
 	WANTED_ADDRESS = 50,
@@ -110,7 +111,7 @@ void request_put(const struct request *request, const struct client_id *id, stru
 {
 	/* RFC 3442: the routes before the routers */
 	static const uint8_t wanted[] = {
-		SUBNET_MASK, ROUTES, ROUTERS, INTERFACE_MTU, LEASE_TIME, SERVER, RENEWAL_TIME, REBINDING_TIME};
+		SUBNET_MASK, ROUTES, ROUTERS, DNS_SERVERS, INTERFACE_MTU, LEASE_TIME, SERVER, RENEWAL_TIME, REBINDING_TIME};
 	static const char vendor[] = "netclaim";
 	static const uint8_t max_size[] = {PACKET_MAX >> 8, PACKET_MAX & 0xff};
 	static const uint8_t padding[MIN_MESSAGE] = {0};
@@ -315,6 +316,19 @@ static void get_routes(const struct options *o, struct lease *ret)
 		ret->routes[ret->n_routes++] = (struct lease_route){.gateway = router};
 }
 
+static void get_dns_servers(const struct options *o, struct lease *ret)
+{
+	struct in_addr server;
+	struct value value;
+
+	get_value(o, DNS_SERVERS, &value);
+	for (size_t at = 0; at + sizeof(server) <= value.len && ret->n_dns_servers < MAX_DNS_SERVERS; at += sizeof(server)) {
+		memcpy(&server, value.data + at, sizeof(server));
+		if (is_of_a_host(server))
+			ret->dns_servers[ret->n_dns_servers++] = server;
+	}
+}
+
 static int get_lease(const struct options *o, struct lease *ret, struct err *err)
 {
 	ret->address = o->head.given;
@@ -327,6 +341,7 @@ static int get_lease(const struct options *o, struct lease *ret, struct err *err
 		return err_set(err, ERR_INVALID, "a lease of %u second%s is too short", ret->seconds,
 			plural(ret->seconds));
 	get_routes(o, ret);
+	get_dns_servers(o, ret);
 	ret->mtu = get_mtu(o);
 	return 0;
 }

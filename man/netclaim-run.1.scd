@@ -62,6 +62,25 @@ it last had from a range. With _interface.stableMAC_ it also gets the same MAC a
 If a running command already has the name, netclaim appends _-2_, _-3_ and so on to the name of
 the new command.
 
+## Routes and DNS
+
+The namespace has no _eth0_, so an interface gets a default route through the gateway of its network
+or lease, as with _interface.defaultRoute: Fallback_. Of several interfaces, the first one is used.
+An interface gets no such route if it has _defaultRoute: None_ or _routes_ in its parameters, or if
+another interface of its claim may have a default route from its configuration or lease.
+
+The command has its own _/etc/resolv.conf_, with the host's search list and options. The servers are
+the first of these that exist:
+
+- the _dnsServers_ of its networks, or for a network without that field those of the DHCP lease, at most three in all;
+- the servers in the host's _/etc/resolv.conf_ that are not on a loopback address;
+- the servers that systemd-resolved or NetworkManager asks.
+
+They are chosen when the command starts. With *--netns* _NAME_, _/etc/netns/NAME/resolv.conf_ takes
+precedence. If the host's _/etc/resolv.conf_ is no symbolic link and a program replaces it, the
+command sees the host's file from then on. With libnss-resolve, the command asks the host's
+systemd-resolved first. *netclaim-run* reads 256 lines of each file, of up to 2046 bytes.
+
 # OPTIONS
 
 ; begin list: options netclaim-run

@@ -385,6 +385,10 @@ _gateways_ (list of up to 2)
 	subnet, whatever the source of their addresses, unless their range has a gateway. A network with one
 	router can have _gateway_ instead. There is no default.
 
+_dnsServers_ (list of up to 3)
+	The addresses of the DNS servers for commands and services on a host without Kubernetes. By default they
+	use those of their DHCP lease, or else those of the host. Pods do not use them.
+
 _limits_ (list of up to 1024)
 	What claims may do with the devices; by default everything. The entry that names a claim's namespace
 	applies, or else the entry without _namespaces_. If both are missing, the claim is refused. See
@@ -614,6 +618,10 @@ _gateways_ (list of up to 2)
 	The addresses of the routers, one of IPv4 and one of IPv6. Each is the router of all interfaces in its
 	subnet, whatever the source of their addresses, unless their range has a gateway. A network with one
 	router can have _gateway_ instead. There is no default.
+
+_dnsServers_ (list of up to 3)
+	The addresses of the DNS servers for commands and services on a host without Kubernetes. By default they
+	use those of their DHCP lease, or else those of the host. Pods do not use them.
 
 _limits_ (list of up to 1024)
 	What claims may do with the devices; by default everything. The entry that names a claim's namespace

@@ -46,23 +46,24 @@ static int enter(int netns_fd)
 	return unshare(CLONE_NEWNET) < 0 ? -1 : bring_loopback_up();
 }
 
-/* The child: answers with 0 or an errno when it is in the namespace, then waits. */
+/* The child: answers with 0 or an errno when it is in the namespace, then waits for the text of
+ * resolv.conf and the variables, each with its NUL. */
 static _Noreturn void wait_and_exec(int netns_fd, const char *netns_name, int parent, char **command)
 {
 	const int failed = enter(netns_fd) < 0 ? errno : 0;
-	char *variables;
+	char *message;
 	struct err err;
 	ssize_t n;
 
 	if (write(parent, &failed, sizeof(failed)) != sizeof(failed) || failed)
 		_exit(RUN_FAILED);
 	n = recv(parent, NULL, 0, MSG_PEEK | MSG_TRUNC);
-	variables = n > 0 ? xcalloc(1, (size_t)n + 1) : NULL;
-	if (!variables || recv(parent, variables, (size_t)n, 0) != n)
+	message = n > 0 ? xcalloc(1, (size_t)n + 1) : NULL;
+	if (!message || recv(parent, message, (size_t)n, 0) != n)
 		_exit(RUN_FAILED);
-	for (char *at = variables; at < variables + n; at += strlen(at) + 1)
+	for (char *at = message + strlen(message) + 1; at < message + n; at += strlen(at) + 1)
 		(void)putenv(at);
-	if (mounts_follow_network(netns_name, &err) < 0)
+	if (mounts_follow_network(netns_name, *message ? message : NULL, &err) < 0)
 		fprintf(stderr, "netclaim-run: %s; the command sees the files of the host\n", err.message);
 	(void)execvp(command[0], command);
 	fprintf(stderr, "netclaim-run: %s: %s\n", command[0], strerror(errno));
@@ -109,9 +110,15 @@ int child_prepare(struct child *child, const char *netns, char **command, struct
 	return child->netns_fd < 0 ? err_errno(err, errno, "%s", path) : 0;
 }
 
-void child_go(struct child *child, const struct buf *variables)
+void child_go(struct child *child, const struct buf *resolver, const struct buf *variables)
 {
+	cleanup_buf struct buf message = BUF_INIT;
+
+	if (resolver->len > 0)
+		buf_put(&message, resolver->data, resolver->len);
+	buf_put(&message, "", 1);
+	buf_put(&message, variables->data, variables->len);
 	if (child->go_fd >= 0)
-		(void)send(child->go_fd, variables->data, variables->len, MSG_NOSIGNAL);
+		(void)send(child->go_fd, message.data, message.len, MSG_NOSIGNAL);
 	close_fd(&child->go_fd);
 }

@@ -23,5 +23,6 @@ struct child {
 /* netns: a name of ip-netns(8) or a path; NULL: a new one with its loopback up. *command is NULL: no
  * process is needed, only the namespace. Call it while the process has one thread. */
 int child_prepare(struct child *child, const char *netns, char **command, struct err *err);
-/* Runs the command with these variables in addition: NAME=value, each with its NUL. */
-void child_go(struct child *child, const struct buf *variables);
+/* Runs the command with these variables in addition: NAME=value, each with its NUL.
+ * resolver: the text of its resolv.conf; empty: the host's. */
+void child_go(struct child *child, const struct buf *resolver, const struct buf *variables);

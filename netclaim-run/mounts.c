@@ -5,8 +5,11 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <string.h>
 #include <sys/mount.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
+#include <unistd.h>
 
 #include "common/base/util.h"
 
@@ -53,11 +56,42 @@ static int replace_etc(const char *netns_name, struct err *err)
 	return rc;
 }
 
-int mounts_follow_network(const char *netns_name, struct err *err)
+/* The mount covers a symbolic link itself, because the kernel would remove a mount on its target
+ * when the host's resolver replaces that file. The new file's tmpfs is briefly mounted on /sys,
+ * a directory that is known to exist. */
+static int replace_resolver(const char *text, struct err *err)
+{
+	cleanup_close int old = open("/etc/resolv.conf", O_PATH | O_NOFOLLOW | O_CLOEXEC);
+	cleanup_free char *target = xasprintf("/proc/self/fd/%d", old);
+	const ssize_t len = (ssize_t)strlen(text);
+	int fd, rc = 0;
+
+	if (old < 0 ||
+		mount("tmpfs", "/sys", "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) < 0)
+		return err_errno(err, errno, "replacing /etc/resolv.conf");
+	fd = open("/sys/resolv.conf", O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
+	if (fd < 0 || fchmod(fd, 0644) < 0 || write(fd, text, (size_t)len) != len ||
+		mount("/sys/resolv.conf", target, NULL, MS_BIND, NULL) < 0)
+		rc = err_errno(err, errno, "replacing /etc/resolv.conf");
+	close_fd(&fd);
+	(void)umount2("/sys", MNT_DETACH);
+	return rc;
+}
+
+static bool has_own_resolver(const char *netns_name)
+{
+	cleanup_free char *path = xasprintf("/etc/netns/%s/resolv.conf", netns_name);
+
+	return access(path, F_OK) == 0;
+}
+
+int mounts_follow_network(const char *netns_name, const char *resolver, struct err *err)
 {
 	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_SLAVE | MS_REC, NULL) < 0)
 		return err_errno(err, errno, "making a mount namespace");
-	if (replace_sysfs(err) < 0)
+	if (replace_sysfs(err) < 0 || (netns_name && replace_etc(netns_name, err) < 0))
 		return -1;
-	return netns_name ? replace_etc(netns_name, err) : 0;
+	if (!resolver || (netns_name && has_own_resolver(netns_name)))
+		return 0;
+	return replace_resolver(resolver, err);
 }

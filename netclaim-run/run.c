@@ -21,6 +21,7 @@
 #include "netclaim-run/child.h"
 #include "netclaim-run/environment.h"
 #include "netclaim-run/networks.h"
+#include "netclaim-run/resolver.h"
 #include "netclaim-run/wait_report.h"
 
 #define RETRY_MS      250   /* while statd is not ready yet */
@@ -185,17 +186,29 @@ static void show(const struct runner *r, const struct run_result *got, const str
 static int start_command(struct runner *r, const struct run_result *got)
 {
 	cleanup_buf struct buf variables = BUF_INIT;
+	cleanup_buf struct buf resolver = BUF_INIT;
 	struct err err;
 
 	if (environment_of(got, &variables, &err) == 0 &&
 		environment_raise_limit(got, r->child.pid, &err) == 0) {
-		child_go(&r->child, &variables);
+		resolver_compose(&got->dns_servers, &resolver);
+		child_go(&r->child, &resolver, &variables);
 		return 0;
 	}
 	cli_print_error("netclaim-run: %s", err.message);
 	r->status = RUN_FAILED;
 	give_back(r);
 	return -1;
+}
+
+/* systemd/services.sh reads the servers from this status. */
+static void report_ready(const struct run_result *got)
+{
+	cleanup_free char *servers = strlist_join(&got->dns_servers, " ");
+	cleanup_free char *state = xasprintf("STATUS=holding %zu device%s%s%s\nREADY=1",
+		got->devices.n, plural(got->devices.n), *servers ? "; DNS servers: " : "", servers);
+
+	daemon_notify(state);
 }
 
 static void on_started(void *ctx, const struct err *err, const void *result, int *fds UNUSED);
@@ -254,8 +267,7 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		show(r, got, &got->devices.v[i]);
 	if (r->child.pid && start_command(r, got) < 0)
 		return;
-	daemon_status("holding %zu device%s", got->devices.n, plural(got->devices.n));
-	daemon_notify("READY=1");
+	report_ready(got);
 }
 
 static void on_open(void *ctx, struct rpc_conn *conn UNUSED)

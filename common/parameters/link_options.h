@@ -44,6 +44,8 @@ struct vrf_option {
 enum addressing { ADDRESSING_STATIC, ADDRESSING_INHERIT, ADDRESSING_DHCP, ADDRESSING_SLAAC, ADDRESSING_UNNUMBERED };
 extern const char *const addressing_names[];
 /* How a default route by the link ranks beside the pod's own. */
+#define MAX_DNS_SERVERS 3 /* a resolver uses no more: resolv.conf(5) */
+
 enum default_route { DEFAULT_ROUTE_FALLBACK, DEFAULT_ROUTE_PREFERRED, DEFAULT_ROUTE_NONE };
 extern const char *const default_route_names[];
 enum addr_gen_mode { ADDR_GEN_EUI64, ADDR_GEN_NONE, ADDR_GEN_STABLE_PRIVACY, ADDR_GEN_RANDOM }; /* as IN6_ADDR_GEN_MODE_* */

@@ -36,6 +36,8 @@ RECORD(rec_address_result, struct address_result, "addresses", NULL, "what the d
 	REC_STRLIST(struct address_result, gateways, "gateways", REC_OPTIONAL, MAX_LINK_ADDRESSES, check_ip_address,
 		"routers of their subnets"),
 	REC_INT(struct address_result, mtu, "mtu", REC_OPTIONAL, 68, 65535, "of a DHCP server's network"),
+	REC_STRLIST(struct address_result, dns_servers, "dnsServers", REC_OPTIONAL, MAX_DNS_SERVERS, check_ip_address,
+		"that a DHCP server names"),
 	REC_STR(struct address_result, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
 		"in the client identifier, if the request has an IAID"),
 	REC_INT(struct address_result, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a DHCP lease"),

@@ -23,6 +23,7 @@ struct address_result {
 	struct strlist gateways; /* the routers of their subnets */
 	/* of DHCP */
 	struct rec_int mtu;
+	struct strlist dns_servers;
 	char *client_mac;       /* if the request has an IAID */
 	struct rec_int seconds; /* of the lease */
 	struct rec_bool

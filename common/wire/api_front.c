@@ -203,7 +203,9 @@ RECORD(rec_run_result, struct run_result, "devices", NULL, "answer to run.start"
 		RUN_MAX_CLAIMS *MAX_RESULTS, struct prepared_device, &rec_prepared_device,
 		"in the namespace now"),
 	REC_STRLIST(struct run_result, networks, "networks", REC_OPTIONAL, 0, NULL,
-		"those of the node's pools that stand for networks"));
+		"those of the node's pools that stand for networks"),
+	REC_STRLIST(struct run_result, dns_servers, "dnsServers", REC_OPTIONAL, MAX_DNS_SERVERS,
+		check_ip_address, "of the devices' networks, or else of their leases"));
 
 RECORD(rec_pod_ref, struct pod_ref, "pod", NULL, "a live sandbox",
 	REC_STR(struct pod_ref, pod_uid, "podUID", REC_REQUIRED, MAX_UID, check_uid, "the pod"),

@@ -123,6 +123,7 @@ struct config_reload {
 struct run_result {
 	struct REC_LIST(struct prepared_device) devices;
 	struct strlist networks;
+	struct strlist dns_servers; /* of its networks and leases */
 };
 
 struct pod_check_result {

@@ -1025,6 +1025,13 @@ spec:
                           description: With `true`, an interface with an IPv4 address also gets routes to 224.0.0.0/4
                             and 255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`.
                           type: boolean
+                        dnsServers:
+                          description: The addresses of the DNS servers for commands and services on a host without
+                            Kubernetes. By default they use those of their DHCP lease, or else those of the host.
+                            Pods do not use them.
+                          type: array
+                          items:
+                            type: string
                         egress:
                           description: The only connections that pods may open through these devices, as in a NetworkPolicy.
                             An empty list allows none. By default all are allowed. A claim can only narrow them.
@@ -1427,6 +1434,13 @@ spec:
                             a whole number or a boolean.'
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
+                        dnsServers:
+                          description: The addresses of the DNS servers for commands and services on a host without
+                            Kubernetes. By default they use those of their DHCP lease, or else those of the host.
+                            Pods do not use them.
+                          type: array
+                          items:
+                            type: string
                         driver:
                           description: With `vfio-pci`, each VF or whole NIC is bound to that driver while a claim
                             has it. By default it keeps its own driver.

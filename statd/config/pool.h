@@ -49,6 +49,7 @@ struct pool {
 	struct rec_bool is_preferred;
 	struct device_config *parameters; /* as written; NULL: none */
 	struct strlist gateways;          /* one of each family at most */
+	struct strlist dns_servers;       /* of commands */
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing, mac_spoof_check;
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
@@ -81,6 +82,9 @@ extern const struct rec_desc rec_pool;
 		"The addresses of the routers, one of IPv4 and one of IPv6. Each is the router of all " \
 		"interfaces in its subnet, whatever the source of their addresses, unless their range has a " \
 		"gateway. A network with one router can have `gateway` instead. There is no default."), \
+	REC_STRLIST(struct pool, dns_servers, "dnsServers", REC_OPTIONAL, MAX_DNS_SERVERS, check_ip_address, \
+		"The addresses of the DNS servers for commands and services on a host without Kubernetes. By " \
+		"default they use those of their DHCP lease, or else those of the host. Pods do not use them."), \
 	REC_RECS(struct pool, limits, "limits", REC_OPTIONAL, POOL_MAX_LIMITS, struct limit, &rec_limit, \
 		"What claims may do with the devices; by default everything. The entry that names a claim's " \
 		"namespace applies, or else the entry without `namespaces`. If both are missing, the claim is " \

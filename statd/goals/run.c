@@ -18,6 +18,7 @@
 
 #include "common/base/log.h"
 #include "statd/plan/claim_allocate.h"
+#include "statd/plan/claim_follow.h"
 #include "statd/goals/requests.h"
 #include "statd/allocations/rows.h"
 
@@ -301,6 +302,22 @@ static void take_addresses(struct run *run, const char *claim_uid)
 	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &now);
 }
 
+/* A pool's servers take the place of those of the lease. */
+static void take_dns_servers(struct run *run, const char *claim_uid)
+{
+	struct strlist *to = &run->result.dns_servers;
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &run->s->tables, ALLOC_BY_CLAIM, claim_uid) {
+		const struct pool *pool = pool_of_row(&run->s->config.spec, row);
+		const struct strlist *servers = row->offer ? &row->offer->dns_servers : NULL;
+
+		if (pool && pool->dns_servers.n > 0)
+			servers = &pool->dns_servers;
+		for (size_t i = 0; servers && i < servers->n && to->n < MAX_DNS_SERVERS; i++)
+			strlist_add_once(to, servers->v[i]);
+	}
+}
+
 static void on_attached(
 	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
 {
@@ -313,8 +330,10 @@ static void on_attached(
 	if (is_over(run))
 		return;
 	strlist_fini(&run->devices); /* they have rows now */
-	for (size_t i = 0; i < run->claims.n; i++)
+	for (size_t i = 0; i < run->claims.n; i++) {
 		take_addresses(run, run->claims.v[i]);
+		take_dns_servers(run, run->claims.v[i]);
+	}
 	remember(run); /* before the command can use an address */
 	LIST_FOR_EACH (const struct network, network, &run->s->config.spec.networks)
 		strlist_add_once(&run->result.networks, network->name);

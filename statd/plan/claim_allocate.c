@@ -355,8 +355,8 @@ static int choose(struct choice *c, const struct devices *wanted, const struct r
 	if (found == n)
 		return 0;
 	noun = pool_title_by_name(c->rules->pools, pool).noun;
-	if (in_pool == 0)
-		return err_set(err, ERR_NOT_FOUND,
+	if (in_pool == 0) /* only a pool that exists can get devices later */
+		return err_set(err, !c->rules->pools || pool_find(c->rules->pools, pool) ? ERR_NOT_FOUND : ERR_INVALID,
 			"no %s \"%s\" has devices; 'statctl pools' lists the %ss", noun, pool, noun);
 	if (faulty)
 		return refuse_faulty(faulty, noun, pool, err);

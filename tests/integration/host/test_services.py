@@ -2,11 +2,13 @@
 """A service of docs/host.md waits for its network, and its interface begins and ends with it."""
 
 import json
+import re
 
 import pytest
 
 import booted_host
-from booted_host import DHCP, FIXED, RANGE
+import debian_hosts
+from booted_host import CLIENT, DHCP, FIXED, OUTSIDE, RANGE, ROUTER
 from procs import wait_for
 
 pytestmark = booted_host.MARKS
@@ -207,3 +209,73 @@ def test_shared_interface_ends_with_its_last_service(host):
     host.sh("systemctl stop two")
     wait_state(host, "netclaim@shop:lan", "inactive")
     assert not host.lan.answers(ADDRESS)
+
+
+# --- routes and names ----------------------------------------------------------------------------
+
+NAMES = ("--host-record=nas.example,192.168.1.1", "--local=/example/")
+
+
+def use_stub_resolver(host, upstream):
+    """Writes the files of systemd-resolved, and replaces earlier ones as it does."""
+    host.sh(f"""mkdir -p /run/systemd/resolve; cd /run/systemd/resolve
+        echo nameserver {upstream} >new; mv new resolv.conf
+        printf 'nameserver 127.0.0.53\\nsearch example\\n' >new; mv new stub-resolv.conf
+        [ -L /etc/resolv.conf ] || ln -sf ../run/systemd/resolve/stub-resolv.conf /etc/resolv.conf
+        """)
+
+
+@pytest.mark.parametrize(
+    "network, upstream",
+    [
+        pytest.param(DHCP, "192.168.1.99", id="lease"),
+        pytest.param(RANGE, ROUTER, id="host"),
+        pytest.param(RANGE | {"dnsServers": [OUTSIDE]}, "192.168.1.99", id="network"),
+    ],
+)
+def test_other_subnets_and_names_beside_a_stub_resolver(host, network, upstream):
+    host.lan.serve(*NAMES)
+    use_stub_resolver(host, upstream)
+    host.configure(network)
+    host.add_service()
+    host.sh("systemctl start web")
+    user = "setpriv --reuid=65534"
+    command = f"getent hosts nas && ping -c 1 {CLIENT}"
+    host.sh(f"netclaim-run --network lan -- sh -c '{user} {command}'")
+
+    use_stub_resolver(host, upstream)
+    host.sh(f"nsenter -t {host.node.show('web', 'MainPID')} -m -n sh -c '{user} {command}'")
+    assert "127.0.0.53" in host.sh("cat /etc/resolv.conf")
+
+
+@second_tier
+def test_configured_default_route_wins(host):
+    other = {"name": "other", "address": "192.168.1.60/24", "gateway": "192.168.1.2"}
+    fallback, none = ({"interface": {"defaultRoute": mode}} for mode in ("Fallback", "None"))
+    run = "netclaim-run --network other --network lan --"
+    host.configure(FIXED | {"parameters": fallback}, other)
+    assert "via 192.168.1.1 dev net2" in host.sh(f"{run} ip route get {CLIENT}")
+    host.configure(FIXED, other | {"parameters": none})
+    assert "net1" not in host.sh(f"{run} ip route show default")
+    host.sh(f"{run} ping -c 1 {CLIENT}")
+
+
+# --- the package ---------------------------------------------------------------------------------
+
+
+@second_tier
+def test_purge_leaves_nothing_on_the_lan():
+    with debian_hosts.booted() as host:
+        host.configure(RANGE | {"hostAccess": True})
+        host.add_service("web")
+        add_released_service(host, "old")
+        host.sh("""systemctl start web old netclaim@lan
+            systemd-run -p NetworkNamespacePath=/run/netns/lan sleep infinity
+            systemd-run -p Type=notify netclaim-run --network lan -- sleep infinity""")
+        addresses = re.findall(r"192\.168\.1\.\d+", host.sh("statctl allocations"))
+        host.sh("dpkg --no-triggers --remove netclaim")
+        assert [host.lan.answers(address) for address in addresses] == [True] * 4
+        host.sh("systemctl stop netclaim@old:lan; dpkg --no-triggers --purge netclaim")
+        assert not any(host.lan.answers(address) for address in addresses)
+        assert host.sh("ip netns") == "" and "nchost" not in host.sh("ip link")
+        assert state(host, "web") == "inactive"
