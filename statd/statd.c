@@ -138,6 +138,7 @@ static int open_socket(
 		return 0;
 	if (group && group_parse(group, &gid, err) < 0)
 		return -1;
+	s->is_restart |= access(path, F_OK) == 0;
 	s->socket_fds[which] = rpc_bind(path, gid, err);
 	return s->socket_fds[which] < 0 ? -1 : 0;
 }

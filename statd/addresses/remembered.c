@@ -276,7 +276,7 @@ bool remembered_find_oldest(const struct remembered *m, const char *space,
 	return found != NULL;
 }
 
-const char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row)
+char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row)
 {
 	LIST_FOR_EACH (const struct remembered_entry, entry, &m->entries)
 		if (is_of(entry, row->pod_claim_name, row->request) &&

@@ -59,7 +59,7 @@ bool remembered_find_oldest(const struct remembered *m, const char *space,
 	const struct ip_set *among, struct ip *ret);
 
 /* The IPv4 address that a command's row asks a DHCP server for, borrowed; NULL: none. */
-const char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row);
+char *remembered_find_lease(const struct remembered *m, const struct alloc_row *row);
 
 /* A request takes devices in ascending order of this number: its own, then those that no service
  * had, then those of other services. */

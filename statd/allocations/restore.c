@@ -17,8 +17,8 @@
  * without its allocations it would give out devices twice. A single invalid claim is reported,
  * and the others are restored.
  *
- * A command of netclaim-run ends with the boot, unlike a pod, so its claim is never restored
- * without a record. run.c removes that claim.
+ * A command of netclaim-run ends with the boot, unlike a pod, so the first start after a boot does
+ * not restore its claim. run.c removes that claim.
  *
  * An allocation from a claim's status is only held: after a boot its setup is lost. Allocations that
  * were being set up or freed are freed when their manager has connected (handover.c).
@@ -212,7 +212,8 @@ static void remember_row(void *ctx, struct alloc_row *row)
 
 static bool is_of_ended_command(const struct statd *s, const struct claim *claim)
 {
-	return s->store->ops->add_claim && str_equal(claim->metadata->namespace, RUN_NAMESPACE) &&
+	return !s->is_restart && s->store->ops->add_claim &&
+	       str_equal(claim->metadata->namespace, RUN_NAMESPACE) &&
 	       !records_has(&s->records, claim->metadata->uid);
 }
 

@@ -8,8 +8,8 @@
  * To the goals the command is a pod. Its connection stands for it: when netclaim-run ends, however
  * it ends, the devices are given back, and that is repeated until it succeeds. When statd ends the command
  * keeps its devices: the next statd finds them in its records and waits for netclaim-run, which connects
- * again and repeats its run.start. A boot ends the command and its records, so a claim without a record
- * is removed. Only the addresses of its name are kept: addresses/remembered.h.
+ * again and repeats its run.start. A boot ends the command, so its claim is removed then.
+ * Only the addresses of its name are kept: addresses/remembered.h.
  */
 #include "statd/goals/run.h"
 
@@ -492,6 +492,7 @@ void run_start(
 	(void)retry_cancel(&run->s->goals.retries, &run->retry);
 	run->conn = rpc_call_conn(call);
 	run->call = call;
+	str_replace(&run->name, request->name); /* an adopted run had none */
 	run->is_transient = request->is_transient.v;
 	close_fd(&run->netns_fd);
 	run->netns_fd = take_fd(netns_fd);

@@ -145,6 +145,7 @@ struct statd {
 	const struct statd_life *life;
 
 	/* restoring */
+	bool is_restart; /* an earlier statd has left its sockets, which a boot removes */
 	struct retry restore_retry;
 	struct strlist from_status; /* claims that are not recorded yet */
 	struct strmap unprepared; /* UID -> namespace/name: allocated to a pod, not prepared */

@@ -2,6 +2,7 @@
 """netclaim-run: a command gets devices without Kubernetes, and they are back however it ends."""
 import json
 import os
+import shutil
 import signal
 import subprocess
 
@@ -387,6 +388,19 @@ def test_a_service_waits_for_the_devices_of_its_predecessor(host):
         assert (device, [row["PodClaimName"] for row in host.rows()]) == ("dummy0", ["web"])
         process.terminate()
         host.wait_clean()
+
+
+def test_a_command_outlasts_the_state_directory(host):
+    """That is no boot."""
+    process, _ = host.begin("--claim", host.claim())
+    host.wait_status_written()
+    host.statd.kill()
+    shutil.rmtree(host.state_dir)
+    host.statd = host.start_statd()
+    host.statd.wait_log("a command has its devices", 20)
+    assert [row["PodIfName"] for row in host.rows()] == ["net1"]
+    process.communicate("", 20)
+    host.wait_clean()
 
 
 def reload(host, path=None):
