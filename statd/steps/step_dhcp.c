@@ -454,6 +454,14 @@ static struct rec_bool needs_broadcast(const struct alloc_row *row)
 	return row->prepared->shares_mac;
 }
 
+/* The server may have lost its leases in the same power cut. */
+static void add_remembered(
+	const struct statd *s, const struct alloc_row *row, struct address_device *to)
+{
+	to->address = remembered_find_lease(&s->address_turns.remembered, row);
+	to->seconds = (struct rec_int){0}; /* so it is not used without an answer */
+}
+
 void step_lease(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -474,6 +482,8 @@ void step_lease(struct goal *g, struct allocation *a)
 	row_rival_addresses(g->s, row, &request.taken);
 	if (a->search.n_skipped > 0)
 		add_declined(g, a, &request);
+	else if (!row->leased && row_is_of_command(g->s, row))
+		add_remembered(g->s, row, &request);
 	taken_add_living_node(&g->s->address_turns.taken,
 		row_address_space(g->s, allocation_row(g, a)), &of_node);
 	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);

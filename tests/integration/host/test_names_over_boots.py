@@ -102,3 +102,17 @@ def test_without_the_file(host, damage):
     host.cut_power()
     host.boot()
     assert start_in_turn(host, "wiki", "web") == before
+
+
+@pytest.mark.second_tier("a boot")
+def test_router_that_has_lost_its_leases(host):
+    """It was in the same power cut, and gives out its addresses in the order of the requests."""
+    host.lan.serve("--dhcp-sequential-ip")
+    host.configure(DHCP)
+    before = start_in_turn(host, "web", "wiki")
+    host.cut_power()
+    host.lan.stop_serving()
+    host.lan.leases.unlink()
+    host.lan.serve("--dhcp-sequential-ip")
+    host.boot()
+    assert start_in_turn(host, "wiki", "web") == before
