@@ -55,12 +55,27 @@ netclaim identifies a command by the name that *--name* sets. Without that optio
 command's base name if *--network* is given, and otherwise _metadata.name_ of the claim. The unit
 _netclaim@.service_ takes *--name* from its instance name.
 
-A command that runs again under the same name gets the same DHCP host name, and the address that
-it last had from a range. With _interface.stableMAC_ it also gets the same MAC address. See
-*netclaim*(5).
+A command that runs again under the same name gets the following, also after a reboot or a power
+cut:
+
+- The same DHCP host name.
+- The addresses that it last had from a range, if they are still in the range and no other host
+  answers for them. A DHCP server is asked for the last address, and decides. The address of an
+  IPAM plugin is not kept.
+- The same MAC address with _interface.stableMAC_, which most networks set, see *netclaim*(5).
+  Otherwise it gets the same device if that is free, so a whole NIC keeps its MAC address, too.
+
+A _service_ is a netclaim-run that holds a namespace without a command, as in _netclaim@.service_,
+or that is the main process of a systemd unit. If a range has no other free address, a name gets
+the address of a command that is no service, or else that of the service that has been stopped the
+longest. That service loses its address only to another service. Any other command only borrows it.
+
+statd remembers 2048 addresses and devices, of which at most 256 belong to commands that are no
+services. It forgets those first.
 
 If a running command already has the name, netclaim appends _-2_, _-3_ and so on to the name of
-the new command.
+the new command. So give each service a name of its own. If the earlier command has ended but its
+devices are not free yet, a service waits for them instead.
 
 ## Routes and DNS
 

@@ -668,8 +668,7 @@ Do not delete the state directory, or files in it, while pods with devices run. 
 update netclaim. Without the directory, statd knows only what the claims' status says. It then
 overlooks a device whose claim was deleted or replaced, or whose status was not yet written.
 statd would offer that device to other claims while a pod still has it, and would not restore
-its settings when the pod ends. statd treats the commands of *netclaim-run*(1) as ended, as after a
-reboot.
+its settings when the pod ends.
 
 If the directory is deleted while statd runs, statd prepares and attaches nothing until you
 restart it. To start afresh, drain the node, stop statd, and delete the directory. A reboot has
