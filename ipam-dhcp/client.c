@@ -13,6 +13,9 @@
  * In BOUND the time alone decides what is sent: nothing before renew_s, then requests to the server of the lease, from
  * rebind_s on to all servers.
  *
+ * A client whose address is in use accepts no other. When that lease is over, statd has it seek: it then behaves like the client
+ * of a new pod, but never gives up, and pauses longer.
+ *
  * A client that waits for its earlier address asks by DISCOVER, too, before it reuses the lease unconfirmed: a server that has
  * forgotten the client does not answer its REQUEST (RFC 2131, 4.3.2).
  */
@@ -31,6 +34,8 @@
 #define HASTY_PAUSE_MS    2000
 #define HASTY_DOUBLINGS   1
 #define DECLINE_PAUSE_MS  10000 /* RFC 2131, 3.1 */
+#define DECLINE_DOUBLINGS 3     /* while it seeks: the server loses an address with each one */
+#define SUBSTITUTE_DISCOVERS 2  /* without an answer, before a client that seeks is itself again */
 #define MAX_REQUESTS      3     /* for one offer */
 #define WITHHELD_DISCOVERS 2    /* without an answer, before a lease that still runs is used */
 #define RENEW_PAUSE_MS    60000 /* the least of RFC 2131, 4.4.5, so that the pod's problem ends soon after a server is back */
@@ -40,7 +45,7 @@ static const struct in_addr everyone = {INADDR_BROADCAST};
 
 static uint64_t pause_ms(const struct client *c, unsigned tries)
 {
-	if (!c->is_in_use || c->is_withheld)
+	if (!c->is_seeking && (!c->is_in_use || c->is_withheld))
 		return (uint64_t)(HASTY_PAUSE_MS << MIN(tries, HASTY_DOUBLINGS)) - random_u64() % 500;
 	return (uint64_t)(FIRST_PAUSE_MS << MIN(tries, MAX_DOUBLINGS)) - 1000 + random_u64() % 2000;
 }
@@ -76,6 +81,19 @@ void client_start(struct client *c, const struct client_id *id, struct in_addr a
 	select_anew(c, now_ms);
 	if (in_use)
 		c->state = CLIENT_REQUESTING; /* "INIT-REBOOT" of RFC 2131, 3.2 */
+}
+
+void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms)
+{
+	client_start(c, id, address, false, now_ms);
+	c->own_id = *id;
+	c->is_seeking = c->is_over = true;
+}
+
+void client_decline(struct client *c, uint64_t now_ms)
+{
+	c->is_over = true;
+	enter(c, CLIENT_DECLINING, now_ms);
 }
 
 uint64_t client_lease_end(const struct client *c)
@@ -146,7 +164,8 @@ static enum client_news decline(struct client *c, uint64_t now_ms, struct reques
 	*ret = (struct request){
 		.type = DHCP_DECLINE, .exchange = c->exchange, .wanted = c->lease.address, .server = c->lease.server};
 	c->wanted = (struct in_addr){0};
-	select_anew(c, now_ms + DECLINE_PAUSE_MS);
+	select_anew(c, now_ms + ((uint64_t)DECLINE_PAUSE_MS << MIN(c->declines, DECLINE_DOUBLINGS)));
+	c->declines += c->is_seeking;
 	return CLIENT_SENDS;
 }
 
@@ -193,6 +212,22 @@ static enum client_news take_silence(struct client *c, uint64_t now_ms)
 	return now_ms < c->ends_ms && c->problem.kind == ERR_NONE ? CLIENT_KEPT : CLIENT_NO_NEWS;
 }
 
+static bool have_substitutes_failed(const struct client *c)
+{
+	return c->state == CLIENT_GIVING_UP ||
+	       (c->state == CLIENT_SELECTING && c->substitutes > 0 && c->tries >= SUBSTITUTE_DISCOVERS);
+}
+
+/* The server's administrator may correct the reservation, which is for the client's own address. */
+static enum client_news seek_as_itself(struct client *c, uint64_t now_ms)
+{
+	c->id = c->own_id;
+	c->substitutes = 0;
+	c->wanted = (struct in_addr){0};
+	select_anew(c, now_ms + RENEW_PAUSE_MS);
+	return c->problem.kind == ERR_NONE ? CLIENT_NO_NEWS : CLIENT_LOST;
+}
+
 enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *ret, struct in_addr *ret_to)
 {
 	enum client_news news;
@@ -205,6 +240,8 @@ enum client_news client_wake(struct client *c, uint64_t now_ms, struct request *
 	*ret_to = everyone;
 	if (c->state == CLIENT_DECLINING)
 		return decline(c, now_ms, ret);
+	if (c->is_seeking && have_substitutes_failed(c))
+		return seek_as_itself(c, now_ms);
 	if (c->state == CLIENT_GIVING_UP) {
 		c->due_ms = NEVER;
 		c->has_asked = false;

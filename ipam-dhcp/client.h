@@ -22,6 +22,10 @@ struct client {
 	enum client_state state;
 	/* The address is in use, and cannot be replaced by another one. */
 	bool is_in_use;
+	/* A pod runs, and has lost its address. The client asks without a deadline, and statd judges what it gets. */
+	bool is_seeking;
+	struct client_id own_id; /* without a substitute; only while it seeks */
+	unsigned declines;       /* likewise */
 	const struct ip_set *taken; /* addresses of other devices, borrowed; NULL: none */
 	const struct ip_set *of_node; /* the node's addresses and next hops, likewise */
 	unsigned substitutes; /* how many substitute MAC addresses it has tried */
@@ -56,6 +60,11 @@ enum client_news {
 
 /* Begins to get a lease. address: an earlier one, or 0. in_use: it is in use, and a server is asked to confirm that. */
 void client_start(struct client *c, const struct client_id *id, struct in_addr address, bool in_use, uint64_t now_ms);
+
+/* Begins to get a lease for a running pod whose lease of this address is over. */
+void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms);
+/* Has a bound client decline its address, and ask again after a pause. Then call client_wake(). */
+void client_decline(struct client *c, uint64_t now_ms);
 
 /* When the lease of a bound client ends; for another client ends_ms. */
 uint64_t client_lease_end(const struct client *c);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  *	take ─▶ a session asks servers ─▶ answer, without a socket ─▶ renew: with a socket in the pod ─▶ release
- *	         └─ TAKE_MS: answer with the reason                       └─ the lease ends: changed()
+ *	         └─ TAKE_MS: answer with the reason                       └─ the lease ends: changed(), and renew again, to seek
  *
  * A release is not answered, and only the server of the lease accepts it. So servers are first asked to confirm the
  * address: their answer says that the link works, and which server it is, also after a restart.
@@ -37,10 +37,17 @@ struct device_lease {
 static void on_leased(void *ctx);
 static void on_lost(void *ctx, bool is_over);
 static void on_overdue(void *ctx);
+static void on_new_mac(void *ctx);
 static void on_failed(void *ctx);
 
 static const struct session_events session_events = {
-	.leased = on_leased, .kept = on_leased, .overdue = on_overdue, .lost = on_lost, .failed = on_failed};
+	.leased = on_leased,
+	.kept = on_leased,
+	.overdue = on_overdue,
+	.lost = on_lost,
+	.new_mac = on_new_mac,
+	.failed = on_failed,
+};
 
 static struct device_lease *find(const struct leases *l, const char *id)
 {
@@ -127,12 +134,16 @@ static void answer(struct device_lease *d, const struct err *err)
 static void report_lease(const struct device_lease *d)
 {
 	const bool has_answer = d->reports_all && session_lease(d->session);
+	const bool is_sought = session_is_seeking(d->session);
 	struct address_result result = {0};
 
 	if (has_answer)
 		session_result(d->session, &result);
 	d->all->changed(d->all->ctx,
-		&(struct address_lost){.id = d->id, .seconds = result.seconds, .lease = has_answer ? &result : NULL});
+		&(struct address_lost){.id = d->id,
+			.seconds = result.seconds,
+			.lease = has_answer ? &result : NULL,
+			.is_sought = {is_sought, is_sought}});
 	rec_fini(&rec_address_result, &result);
 }
 
@@ -162,7 +173,7 @@ static void on_lost(void *ctx, bool is_over)
 		return;
 	}
 	(void)session_problem(d->session, &why);
-	LOG(WARN, FIELDS(F("err", why.message)), "%s has no lease for its address; trying to get it again", d->id);
+	LOG(WARN, FIELDS(F("err", why.message)), "%s has no lease for its address; asking for a new one", d->id);
 	d->is_lost = true;
 	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_over = {is_over, is_over}});
 }
@@ -176,6 +187,18 @@ static void on_overdue(void *ctx)
 		return;
 	(void)session_problem(d->session, &why);
 	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_overdue = {true, true}});
+}
+
+/* The reason is for a statd of release 0.6.0, which only shows it. */
+static void on_new_mac(void *ctx)
+{
+	static char reason[] = "the pod has changed the MAC address of its interface";
+	struct device_lease *d = ctx;
+
+	if (d->asked || !d->reports_all)
+		return;
+	d->all->changed(d->all->ctx,
+		&(struct address_lost){.id = d->id, .reason = reason, .is_overdue = {true, true}, .has_new_mac = {true, true}});
 }
 
 static void on_failed(void *ctx)

@@ -3,6 +3,10 @@
  * In a pod a packet socket works even if the pod has changed the address or filters its packets, and needs no port that a
  * process of the pod may have. What it receives is untrusted: the pod can write it itself. It is only read while an answer
  * is expected.
+ *
+ * A pod may pass its link's MAC and IP address on to a guest, and give the link another MAC address, as KubeVirt does. Servers
+ * and switches learn from a request where the IP address is. So statd names the MAC address for such a link, whose socket
+ * has whole frames. By any other socket nothing is sent after a change of the link's address, until statd has looked at the link.
  */
 #include "ipam-dhcp/session.h"
 
@@ -36,6 +40,8 @@ struct session {
 	uv_poll_t *poll; /* NULL: there is no socket */
 	int fd;
 	int ifindex;
+	bool has_frames;          /* the socket has the Ethernet header, too */
+	uint8_t source[MAC_SIZE]; /* of the client's frames */
 	int vlan; /* as in address.lease; 0: none */
 	uint64_t look_ms; /* until it is looked whether the link has left; 0: it is there */
 	const struct session_events *events;
@@ -86,6 +92,11 @@ const struct lease *session_lease(const struct session *s)
 	return s->client.state == CLIENT_BOUND ? &s->client.lease : NULL;
 }
 
+bool session_is_seeking(const struct session *s)
+{
+	return s->client.is_seeking;
+}
+
 bool session_has_substitute(const struct session *s)
 {
 	return s->client.substitutes > 0;
@@ -101,6 +112,8 @@ void session_result(const struct session *s, struct address_result *ret)
 		return;
 	}
 	lease_result(&s->client.lease, ret);
+	if (s->client.is_seeking && ret->seconds.v != LEASE_FOREVER) /* statd may ask long after the grant */
+		ret->seconds.v -= MIN(ret->seconds.v, (int64_t)((now_ms() - s->client.leased_ms) / 1000));
 	if (!s->client.id.text)
 		ret->client_mac = xasprintf("%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
 }
@@ -119,10 +132,28 @@ int session_problem(const struct session *s, struct err *err)
 
 /* --- sending ------------------------------------------------------------------------------ */
 
+static int get_link(int fd, struct sockaddr_ll *ret)
+{
+	socklen_t len = sizeof(*ret);
+
+	*ret = (struct sockaddr_ll){0};
+	return getsockname(fd, (struct sockaddr *)ret, &len);
+}
+
+/* Whether the kernel would send from another MAC address than the client's. */
+static bool has_new_mac(const struct session *s)
+{
+	struct sockaddr_ll link;
+
+	return !s->has_frames && get_link(s->fd, &link) == 0 && link.sll_halen == MAC_SIZE &&
+	       memcmp(link.sll_addr, s->source, MAC_SIZE) != 0;
+}
+
 /* A link that is down or has left the namespace is an ordinary case: the request is repeated. */
 static void send_request(const struct session *s, const struct request *request, struct in_addr to)
 {
-	cleanup_buf struct buf message = BUF_INIT, packet = BUF_INIT;
+	cleanup_buf struct buf message = BUF_INIT, packet = BUF_INIT, frame = BUF_INIT;
+	struct ether_header header = {.ether_type = htons(ETH_P_IP)};
 	struct sockaddr_ll link = {
 		.sll_family = AF_PACKET,
 		.sll_protocol = htons(ETH_P_IP),
@@ -136,7 +167,12 @@ static void send_request(const struct session *s, const struct request *request,
 		memset(link.sll_addr, 0xff, MAC_SIZE);
 	else
 		memcpy(link.sll_addr, s->server_mac, MAC_SIZE);
-	if (sendto(s->fd, packet.data, packet.len, MSG_DONTWAIT, (const struct sockaddr *)&link, sizeof(link)) < 0)
+	memcpy(header.ether_dhost, link.sll_addr, MAC_SIZE);
+	memcpy(header.ether_shost, s->source, MAC_SIZE);
+	if (s->has_frames)
+		buf_put(&frame, &header, sizeof(header));
+	buf_put(&frame, packet.data, packet.len);
+	if (sendto(s->fd, frame.data, frame.len, MSG_DONTWAIT, (const struct sockaddr *)&link, sizeof(link)) < 0)
 		LOG(DEBUG, FIELDS(F("err", strerror(errno))), "%s: a request was not sent", s->id);
 }
 
@@ -162,7 +198,9 @@ static void send_due(struct session *s)
 		news = client_wake(&s->client, now_ms(), &request, &to);
 		if (news == CLIENT_SENDS && !has_asked)
 			empty_queue(s);
-		if (news == CLIENT_SENDS)
+		if (news == CLIENT_SENDS && (s->client.is_in_use || s->client.is_seeking) && has_new_mac(s))
+			s->events->new_mac(s->ctx);
+		else if (news == CLIENT_SENDS)
 			send_request(s, &request, to);
 		else if (news == CLIENT_LOST)
 			s->events->lost(s->ctx, s->client.is_over);
@@ -222,9 +260,10 @@ static void take_message(struct session *s, const uint8_t *message, size_t len, 
 static bool read_packet(struct session *s)
 {
 	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct tpacket_auxdata))];
-	uint8_t packet[PACKET_MAX];
+	const size_t header_len = s->has_frames ? ETH_HLEN : 0;
+	uint8_t frame[ETH_HLEN + PACKET_MAX];
 	struct sockaddr_ll from = {0};
-	struct iovec part = {packet, sizeof(packet)};
+	struct iovec part = {frame, header_len + PACKET_MAX};
 	struct msghdr m = {
 		.msg_name = &from,
 		.msg_namelen = sizeof(from),
@@ -242,17 +281,10 @@ static bool read_packet(struct session *s)
 			s->look_ms = LOOK_FIRST_MS;
 		return false;
 	}
-	if (from.sll_pkttype != PACKET_OUTGOING && packet_parse(packet, (size_t)n, has_sum(&m), &message, &len))
+	if (from.sll_pkttype != PACKET_OUTGOING && (size_t)n > header_len &&
+		packet_parse(frame + header_len, (size_t)n - header_len, has_sum(&m), &message, &len))
 		take_message(s, message, len, &from);
 	return true;
-}
-
-static int get_link(int fd, struct sockaddr_ll *ret)
-{
-	socklen_t len = sizeof(*ret);
-
-	*ret = (struct sockaddr_ll){0};
-	return getsockname(fd, (struct sockaddr *)ret, &len);
 }
 
 /* The socket of a link that has left is of no use, and would keep the namespace alive. */
@@ -297,19 +329,27 @@ static int check_socket(int fd, struct sockaddr_ll *ret, struct err *err)
 	return 0;
 }
 
-static int take_socket(struct session *s, int *fd, struct client_id *ret_id, struct err *err)
+/* mac: from which the client sends; NULL: the link's address. */
+static int take_socket(struct session *s, int *fd, const char *mac, struct client_id *ret_id, struct err *err)
 {
+	struct ether_addr source;
 	struct sockaddr_ll link;
 
 	if (check_socket(*fd, &link, err) < 0)
 		return -1;
 	session_close(s);
+	if (!mac || !ether_aton_r(mac, &source))
+		memcpy(&source, link.sll_addr, MAC_SIZE);
+	s->has_frames = link.sll_protocol == htons(ETH_P_ALL);
+	if (!s->has_frames && memcmp(&source, link.sll_addr, MAC_SIZE) != 0)
+		return err_set(err, ERR_UNAVAILABLE, "the lease of a guest needs a newer netnsd: update it to the version of statd");
+	memcpy(s->source, &source, MAC_SIZE);
 	s->fd = take_fd(fd);
 	s->ifindex = link.sll_ifindex;
 	s->look_ms = 0;
 	s->vlan = 0;
 	*ret_id = (struct client_id){.device = s->id, .text = s->id};
-	memcpy(ret_id->mac, link.sll_addr, MAC_SIZE);
+	memcpy(ret_id->mac, s->source, MAC_SIZE);
 	return 0;
 }
 
@@ -380,7 +420,7 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 	struct in_addr wanted = s->client.wanted;
 	struct client_id id;
 
-	if ((request->address && parse_address(request->address, &wanted, err) < 0) || take_socket(s, fd, &id, err) < 0)
+	if ((request->address && parse_address(request->address, &wanted, err) < 0) || take_socket(s, fd, NULL, &id, err) < 0)
 		return -1;
 	if (request->iaid.set)
 		use_node_id(&id, &request->iaid, id.mac);
@@ -400,13 +440,28 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 	return watch(s, err);
 }
 
+/* A client that seeks already goes on, with its pauses and with the lease that it has found. */
+static void seek_lease(struct session *s, const struct client_id *id, struct in_addr address, const struct address_seek *seek)
+{
+	struct in_addr declined;
+	struct err ignored;
+
+	if (!s->client.is_seeking || memcmp(id->mac, s->client.own_id.mac, MAC_SIZE) != 0)
+		client_seek(&s->client, id, address, now_ms());
+	s->of_node = ip_set_parse(&seek->of_node);
+	s->client.of_node = &s->of_node;
+	if (seek->declined && parse_address(seek->declined, &declined, &ignored) == 0 && session_lease(s) &&
+		session_lease(s)->address.s_addr == declined.s_addr)
+		client_decline(&s->client, now_ms());
+}
+
 int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err)
 {
 	const struct lease *lease = session_lease(s);
 	struct in_addr address;
 	struct client_id id;
 
-	if (parse_address(request->address, &address, err) < 0 || take_socket(s, fd, &id, err) < 0)
+	if (parse_address(request->address, &address, err) < 0 || take_socket(s, fd, request->mac, &id, err) < 0)
 		return -1;
 	use_stored_id(&id, &request->iaid, request->client_mac);
 	id.is_plain = request->has_plain_id.v;
@@ -415,6 +470,11 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 	id.needs_broadcast = !request->iaid.set;
 	ip_set_fini(&s->taken);
 	ip_set_fini(&s->of_node);
+	set_host_name(&id, request->host_name);
+	if (request->seek) {
+		seek_lease(s, &id, address, request->seek);
+		return watch(s, err);
+	}
 	if (lease && lease->address.s_addr != address.s_addr)
 		lease = NULL;
 	if (!lease || request->is_withheld.v) {
@@ -426,7 +486,10 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		s->client.is_withheld = request->is_withheld.v;
 	}
 	set_host_name(&s->client.id, request->host_name);
+	if (!s->client.id.is_substitute) /* the link may have another address by now */
+		memcpy(s->client.id.mac, s->source, MAC_SIZE);
 	s->client.is_in_use = true;
+	s->client.is_seeking = false;
 	if (s->client.is_overdue) { /* this call clears statd's problem, so it is reported again */
 		s->client.is_overdue = false;
 		s->client.due_ms = now_ms();

@@ -18,6 +18,7 @@ struct session_events {
 	void (*kept)(void *ctx);   /* no server answers, and the earlier lease still runs */
 	void (*overdue)(void *ctx); /* no server renews the lease, which still runs */
 	void (*lost)(void *ctx, bool is_over); /* the lease is over, or is not confirmed; session_problem() says why */
+	void (*new_mac)(void *ctx); /* a request was not sent, because the link has another MAC address than its socket had */
 	void (*failed)(void *ctx); /* session_begin() gets no lease; likewise */
 };
 
@@ -26,10 +27,10 @@ struct session *session_new(uv_loop_t *loop, const char *id, const struct sessio
 /* Closes the socket, too. */
 void session_free(struct session *s);
 
-/* Both take a packet socket (AF_PACKET, SOCK_DGRAM) that is bound to the device's link, and ownership of *fd; an earlier
+/* Both take a packet socket (netnsd/dhcp_socket.h) that is bound to the device's link, and ownership of *fd; an earlier
  * socket is closed. Get a new lease, with the earlier address if the server agrees. */
 int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
-/* Keep the lease of this address while a pod uses it. */
+/* Keep the lease of this address while a pod uses it. With request->seek, get any lease, or keep the one that was found so. */
 int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err);
 /* Sends the last request again, before its time. */
 void session_repeat(struct session *s);
@@ -39,6 +40,8 @@ void session_close(struct session *s);
 
 /* NULL: there is none. */
 const struct lease *session_lease(const struct session *s);
+/* Whether the last session_keep() had request->seek. */
+bool session_is_seeking(const struct session *s);
 /* Whether the session was offered an address of the node, and asks with a substitute MAC address. */
 bool session_has_substitute(const struct session *s);
 /* Fills *ret with the lease as statd gets it, after the event leased or kept. */

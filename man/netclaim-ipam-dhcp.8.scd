@@ -52,13 +52,43 @@ keeps its address, and ipam-dhcp repeats the renewal each minute.
 
 If the lease ends, or a server refuses the address of a running pod or offers another address, the address and its routes are
 removed from the pod. The pod gets the problem _no-lease_ and the Event _LeaseLost_, and the condition _NetworkReady_ is
-_False_. The address returns when a server leases it again.
+_False_, until the pod has a new lease.
 
 While ipam-dhcp is not running, claims that need it wait. After 10 seconds, running pods with a lease get the problem
 _not-renewed_ and the Event _LeaseLost_. Pods end as usual, and their leases expire on the server.
 
 No lease is renewed while statd is down. The sockets in the pods are closed then, because an open
 socket could keep a device from returning to the host.
+
+## Getting another address
+
+A running pod that has lost its lease asks for its earlier address, and takes any address that a server grants. It asks
+without a time limit, at most 65 seconds apart. The address is checked before the interface gets it:
+
+- An address or a next hop of the node is not requested; see *Substitute MAC addresses*. The exception is a next hop that the pod had.
+- An address that another device of the node has is declined.
+- An address for which another host answers a probe is declined, unless _conflictDetection_ is _false_. The node probes in
+  its own subnets, and the interface in any subnet. For an ipvlan or a bond only the node's probe counts.
+- A pod that the present _limits_ of its network would refuse gets only its earlier address.
+- The lease must have the routers that _viaRouter_ and the pod's annotation need.
+
+The problem _no-lease_ names a check that has failed. After a declined address, ipam-dhcp pauses for 10 seconds, and each
+further time twice as long, up to 80 seconds.
+
+The routes, routing rules, filters, _hostAccess_, the claim's status and the files of the containers follow the new address. The pod gets
+the Event _AddressChanged_ with both addresses, and statd logs the same text.
+
+A pod whose network no longer has DHCP gets only its earlier address.
+
+## Guests
+
+A pod may make its interface a port of a bridge, and pass the interface's MAC and IP address on to a guest, as KubeVirt's
+bridge binding does. ipam-dhcp then renews the lease from the MAC address that the interface had at first, whichever address the
+pod has given it since. In a network of the type _bridge_ it always uses that address. Any other interface whose MAC address the
+pod changes renews from the new address.
+
+netclaim cannot change the address of a guest. If the lease ends, the pod has the problem _no-lease_ while the guest goes on
+using the address. ipam-dhcp accepts only the same address again. To get another one, restart the virtual machine.
 
 ## Releasing a lease
 
@@ -104,6 +134,7 @@ the request fails within two more seconds, and the message names the server and 
 A server that serves only known MAC
 addresses does not answer a substitute. A switch whose DHCP snooping verifies MAC addresses
 drops the substitute's messages. In both cases the request fails with the same message after 38 seconds.
+A running pod instead asks with its own MAC address again after a minute.
 
 # OPTIONS
 
@@ -161,6 +192,10 @@ drops the substitute's messages. In both cases the request fails with the same m
 ipam-dhcp parses what any host in a device's network sends. It has no capability, no files and a
 system call filter. It has no socket on the host. While a lease is requested or released, the
 device is in a new namespace that has nothing else; the lease is renewed in the pod's namespace.
+
+DHCP has no authentication. A host of the network, or a container with CAP_NET_ADMIN, can pose as the server, and so
+choose a pod's address among those that pass the checks of *Getting another address*. Use a range for pods that
+must not choose their address.
 
 # SEE ALSO
 

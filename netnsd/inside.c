@@ -131,7 +131,7 @@ int inside_open_socket(int netns_fd, int own_netns, const struct netns_socket *w
 	if (setns(netns_fd, CLONE_NEWNET) < 0)
 		return err_errno(err, errno, "entering the namespace");
 	if (wanted->protocol.v == NETNS_DHCP)
-		fd = dhcp_socket_open(wanted->if_name, err);
+		fd = dhcp_socket_open(wanted, err);
 	else
 		fd = netlink_open(protocols[wanted->protocol.v], err);
 	if (wanted->protocol.v == NETNS_GENERIC)

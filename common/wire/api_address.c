@@ -83,6 +83,11 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "how long the earlier lease is still valid"),
 	REC_INT(struct address_device, vlan, "vlan", REC_OPTIONAL, 1, 4094, "the VLAN of the device, which an error names"));
 
+RECORD(rec_address_seek, struct address_seek, "search", NULL, "how a link without a lease gets a new one",
+	REC_STRLIST(struct address_seek, of_node, "ofNode", REC_OPTIONAL, 0, check_ip_span, "as in address.lease"),
+	REC_STR(struct address_seek, declined, "declined", REC_OPTIONAL, 0, check_ip_prefix,
+		"a granted address that is in use, and is to be declined"));
+
 RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	"an address that a device has",
 	ID_FIELD(struct address_leased),
@@ -95,7 +100,11 @@ RECORD(rec_address_leased, struct address_leased, "address", NULL,
 	REC_BOOL(struct address_leased, has_plain_id, "plainClientID", REC_OPTIONAL, "as in address.lease"),
 	REC_INT(struct address_leased, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of the lease"),
 	REC_BOOL(struct address_leased, is_withheld, "withheld", REC_OPTIONAL,
-		"the link waits for the address. If present, even as false, address.lost reports renewals too"));
+		"the link waits for the address. If present, even as false, address.lost reports renewals too"),
+	REC_SUB(struct address_leased, seek, "seek", REC_OPTIONAL, struct address_seek, &rec_address_seek,
+		"the lease has ended, and the next one may have another address"),
+	REC_STR(struct address_leased, mac, "mac", REC_OPTIONAL, 0, check_mac,
+		"from which the client sends, by a socket for whole frames; unset: the link's address"));
 
 RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that has ended",
 	ID_FIELD(struct address_lost),
@@ -105,7 +114,11 @@ RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that 
 	REC_BOOL(struct address_lost, is_overdue, "overdue", REC_OPTIONAL, "the lease still runs, but no server renews it"),
 	REC_INT(struct address_lost, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a lease that was just granted"),
 	REC_SUB(struct address_lost, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,
-		"the answer with which it was granted"));
+		"the answer with which it was granted"),
+	REC_BOOL(struct address_lost, is_sought, "sought", REC_OPTIONAL,
+		"that answer is to a search, and the next address.renew returns it"),
+	REC_BOOL(struct address_lost, has_new_mac, "newMAC", REC_OPTIONAL,
+		"the link has another MAC address, so nothing is sent until the next address.renew"));
 
 RECORD(rec_address_renewed, struct address_renewed, "kept lease", NULL, "answer to address.renew",
 	REC_SUB(struct address_renewed, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,

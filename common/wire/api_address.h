@@ -37,7 +37,7 @@ struct address_plugins_result {
 	struct lacks lacks;      /* one for each plugin that cannot be called */
 	struct strlist messages; /* their texts, for a statd of release 0.5.0 */
 };
-extern const struct rec_desc rec_address_take, rec_address_result;
+extern const struct rec_desc rec_address_take, rec_address_result, rec_address_seek;
 struct address_keep {
 	struct strlist ids;        /* of all that is in use; everything else is given back */
 	struct strlist claim_uids; /* claims whose devices are unknown, and may have any */
@@ -60,6 +60,11 @@ struct address_device {
 	struct rec_int seconds; /* that are left of it; unset: unknown */
 	struct rec_int vlan;    /* whose tags the node adds; only for the advice in an error */
 };
+/* A link that has lost its lease gets any address, which statd checks before the link has it. */
+struct address_seek {
+	struct strlist of_node; /* as in address.lease */
+	char *declined;         /* an address that statd has found in use; NULL: none */
+};
 struct address_leased {
 	char *id, *address;
 	struct rec_int
@@ -70,6 +75,8 @@ struct address_leased {
 	struct rec_int seconds; /* that are left of the lease; unset: unknown */
 	struct rec_bool
 		is_withheld; /* the link waits for the address, so a server is asked at once */
+	struct address_seek *seek; /* NULL: only this address is of use */
+	char *mac; /* from which all frames are sent; NULL: the link's present address */
 };
 struct address_renewed {
 	struct address_result
@@ -84,4 +91,6 @@ struct address_lost {
 	struct rec_int
 		seconds; /* without a reason: of the lease, if a server has just granted it */
 	struct address_result *lease; /* that server's answer, or NULL */
+	struct rec_bool is_sought;    /* it is a new lease, which statd has yet to accept */
+	struct rec_bool has_new_mac;  /* with is_overdue: the client waits for address.renew */
 };

@@ -287,9 +287,11 @@ struct alloc_row {
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
-	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
-	struct row_filter *filter; /* NULL: it has none */
-	struct file_numbers files; /* statd/allocations/given_files.h */
+	char *former_lease; /* the address that the pod had before `leased`, until the change is reported */
+	struct rec_bool is_bridged; /* as in struct device_attach_result */
+	struct link_place *link;    /* of the device's own link in the sandbox; NULL: none */
+	struct row_filter *filter;  /* NULL: it has none */
+	struct file_numbers files;  /* statd/allocations/given_files.h */
 	/* for statd/plan/claim_follow.h */
 	struct address_result *
 		offer; /* routes and gateways from its plugin or DHCP server; NULL: it has neither */

@@ -229,6 +229,8 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 		"the answer to the request's probe"),
 	REC_BOOL(struct device_attach_result, lacks_host_route, "lacksHostRoute", REC_OPTIONAL,
 		"the note says why the node has no route to the link"),
+	REC_BOOL(struct device_attach_result, is_bridged, "bridged", REC_OPTIONAL,
+		"the link is a port of a bridge in the pod"),
 	REC_BOOL(struct device_attach_result, is_note_harmless, "noteIsHarmless", REC_OPTIONAL,
 		"the note names nothing that the claim requires"));
 

@@ -172,6 +172,8 @@ struct device_attach_result {
 	/* of the interface as it is now; unset: unknown */
 	char *mac;
 	struct strlist addresses; /* "10.0.0.2/24" */
+	/* The pod has made it a port of a bridge. mac and addresses are then the configured ones, which a guest has. */
+	struct rec_bool is_bridged;
 	char *member; /* of a member of a bond: the name of its own link; if_name is the bond's */
 	struct link_place *link; /* NULL: it has none, or unknown */
 	struct link_view *view;  /* NULL: the link does not depend on the node */

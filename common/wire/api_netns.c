@@ -14,6 +14,10 @@ FIELDS_OF(netns_socket_fields){
 		netns_protocol_names, "route, generic or RDMA netlink, or packets for DHCP"),
 	REC_STR(struct netns_socket, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
 		"interface in the namespace; only for dhcp"),
+	REC_INT(struct netns_socket, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of that interface, which may have another name by now"),
+	REC_BOOL(struct netns_socket, has_frames, "frames", REC_OPTIONAL,
+		"the socket has whole Ethernet frames, also those for a guest behind the interface"),
 };
 
 static int check_netns_socket(const void *rec, struct err *err)

@@ -14,7 +14,10 @@ enum netns_protocol {
 extern const char *const netns_protocol_names[];
 struct netns_socket {
 	struct REC_ENUM_OF(enum netns_protocol) protocol;
-	const char *if_name; /* of NETNS_DHCP */
+	/* of NETNS_DHCP */
+	const char *if_name;
+	struct rec_int ifindex;     /* unset: the link is found by its name */
+	struct rec_bool has_frames; /* netnsd/dhcp_socket.h */
 };
 struct netns_rdma {
 	struct rec_int index; /* of the RDMA device */

@@ -480,6 +480,9 @@ void convert_ipam(struct section *plugin)
 	cleanup_section struct section ipam = section_object(plugin, "ipam");
 	const char *type = section_checked(&ipam, "type", check_sandbox_id);
 
+	if (type && str_equal(text_at(plugin->c->network, "type"), "bridge"))
+		section_remark(&ipam, "type", REMARK_NOTE,
+			"a KubeVirt machine takes the pod's address once, and follows no later change of a lease or of routes: for machines, remove ipam and let the guest get its own address");
 	if (!type) {
 		section_report_rest(&ipam, REMARK_INCOMPLETE,
 			"is left out, since ipam has no type and so gives no address: add the type, or remove the field");

@@ -152,9 +152,17 @@ static void hint_at_pf_mtu(const struct diagnosis *d)
 			d->row->pod_if_name, d->found.mtu.v, pf, limit, pf, d->found.mtu.v);
 }
 
+/* macSpoofCheck alone lets a guest's frames pass. */
+static bool drops_bridged_frames(const struct alloc_row *row)
+{
+	return row->filter && alloc_row_is_on_bridge(row) &&
+	       (row->filter->rules.set || (row->filter->anti_spoofing.set &&
+						  !learnt_of(row->config)->guards_only_mac.v));
+}
+
 static void check_guests(const struct diagnosis *d)
 {
-	if (d->row->filter && alloc_row_is_on_bridge(d->row))
+	if (drops_bridged_frames(d->row))
 		report_bad(d->report, "guests",
 			"use a network without ingress, egress and antiSpoofing for guests",
 			"the interface is a port of a bridge in the pod, and netclaim drops the frames of that bridge, because its filter cannot examine them");
@@ -187,7 +195,7 @@ static void check_lease(const struct diagnosis *d)
 	}
 	report_bad(d->report, "lease",
 		d->has_dhcp_client
-			? "check that the DHCP server runs; if it has given the address to another host, delete the pod"
+			? "check that the DHCP server runs, and has an address for this client that no other host uses"
 			: "run ipam-dhcp on the node (the chart value ipamDhcp.enabled), or delete the pod",
 		"%s", problem);
 	if (!lost)

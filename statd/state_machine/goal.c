@@ -96,6 +96,7 @@ void goal_drop_allocations(struct goal *g)
 	FOR_EACH_ALLOCATION (a, g) {
 		free(a->key);
 		free(a->search.doubt);
+		free(a->declined);
 	}
 	free(take_ptr(g->allocations.v));
 	g->allocations.n = g->allocations.max = 0;

@@ -160,6 +160,10 @@ static struct wish toward_free(const struct goal_view *goal, const struct alloca
 static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
 {
 	const struct wish change = first_due(a->due, PHASE_SETUP, STEP_FILTER, STEP_GUARD);
+	/* of a new lease */
+	const struct wish check =
+		first_due(a->due & (DUE(STEP_SURVEY) | DUE(STEP_ASK) | DUE(STEP_ASK_ALONE)),
+			PHASE_DHCP, STEP_SURVEY, STEP_ASK_ALONE);
 	const bool is_lost = a->state == STATE_ATTACHING || a->state == STATE_HELD;
 
 	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY)))
@@ -176,6 +180,9 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return change;
 	if (!is_lost && a->due & DUE(STEP_ANSWERS))
 		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
+	if (!is_lost && check.phase != PHASE_NONE)
+		return a->due & DUE(STEP_LISTEN) ? (struct wish){PHASE_DHCP, STEP_LISTEN}
+						 : check;
 	if ((!is_lost || a->is_member) && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
 	if (!is_lost && a->due & DUE(STEP_INSPECT))

@@ -74,6 +74,7 @@ struct allocation {
 	uint64_t wait_ms;         /* since when it waits: for its link, or an unfinished call */
 	enum link_wait waits_for; /* by the last probe */
 	struct address_search search;
+	char *declined; /* a new lease's address that is in use, for the next STEP_RENEW */
 	struct rec_int filter_value; /* that the call under way gives its row */
 	bool has_failed;
 	bool is_new;       /* this goal has inserted the row */
@@ -85,6 +86,7 @@ struct allocation {
 	bool is_moved;  /* by this goal, so an undo detaches it */
 	bool is_kept_down;  /* by its attach, until STEP_UP */
 	bool is_recovered;  /* that is tried once */
+	bool is_seeking;    /* its STEP_RENEW has asked for any address */
 	bool is_repeating;  /* the last answer was unfinished */
 	bool has_rdma;      /* this goal may have moved its RDMA device into the sandbox */
 	bool is_rdma_back;  /* from the sandbox that it is leaving */

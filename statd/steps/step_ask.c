@@ -12,6 +12,8 @@
  *
  * If the node asks, and a taken address can be replaced, the prepare does not wait for silence. The kernel
  * goes on listening while the runtime makes the sandbox, and the attach begins with the last rounds.
+ *
+ * The link of a running pod cannot leave for a visit. netnsd sends its probes, from inside the pod.
  */
 #include "statd/steps/steps.h"
 
@@ -193,7 +195,7 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 		return 0;
 	}
 	if (allocation_row(g, a)->leased &&
-		!taken_is_next_hop(&g->s->address_turns.taken, address))
+		(a->aim == AIM_KEEP || !taken_is_next_hop(&g->s->address_turns.taken, address)))
 		return take_conflict_of_lease(g, a, i, mac);
 	if (!row_has_ordinal_address(g->s, allocation_row(g, a))) {
 		taken_set_answer(&g->s->address_turns.taken,
@@ -300,6 +302,17 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 	}
 }
 
+/* A link that is down cannot ask, nor can a netnsd without CAP_NET_RAW. The node has asked already. */
+static void on_answers_in_pod(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds)
+{
+	if (err && err->kind != ERR_DEADLINE && peer_conn(&g->s->peers, PEER_NETNSD) &&
+		!a->search.doubt)
+		end_rounds(g, a);
+	else
+		on_answers(g, a, err, result, fds);
+}
+
 static void call_ask(struct goal *g, struct allocation *a, enum api_method method,
 	struct device_ask request, const int *fds)
 {
@@ -315,7 +328,13 @@ static void call_ask(struct goal *g, struct allocation *a, enum api_method metho
 	for (size_t i = 0; i < MAX_LINK_ADDRESSES && !a->search.doubt; i++)
 		if (is_asked(a, i))
 			strlist_add(&request.addresses, address_at(g, a, i));
-	goal_call(g, allocation_manager(g, a), method, &request, fds, on_answers);
+	if (method == API_NETNS_PROBE)
+		goal_call(g, PEER_NETNSD, method,
+			&(struct netns_probe){
+				allocation_row(g, a)->link->ifindex, request.addresses},
+			fds, on_answers_in_pod);
+	else
+		goal_call(g, allocation_manager(g, a), method, &request, fds, on_answers);
 	strlist_fini(&request.addresses);
 	strmap_fini(&request.hosts);
 }
@@ -337,7 +356,10 @@ void step_ask_alone(struct goal *g, struct allocation *a)
 	int fds[2];
 
 	allocation_fds(g, a, fds);
-	call_ask(g, a, API_DEVICE_ASK_ALONE, request, &fds[1]);
+	if (a->aim == AIM_KEEP)
+		call_ask(g, a, API_NETNS_PROBE, request, &fds[0]);
+	else
+		call_ask(g, a, API_DEVICE_ASK_ALONE, request, &fds[1]);
 }
 
 /* The devices of a claim listen at the same time: each pause counts from the first round. */

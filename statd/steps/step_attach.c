@@ -26,6 +26,7 @@
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 #include "statd/upkeep/leases.h"
+#include "statd/upkeep/settle.h"
 
 /* --- BEGIN -------------------------------------------------------------------------------- */
 
@@ -125,6 +126,10 @@ static void take_answer(struct goal *g, struct allocation *a,
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
 	if (takes_place(g, &row, r))
 		row_set_link(&row, r->link);
+	if (row.is_bridged.v != r->is_bridged.v && row.leased)
+		a->claim->chores |=
+			DUE(STEP_RENEW); /* a guest's lease is renewed in another way */
+	row.is_bridged = r->is_bridged;
 	if (is_down)
 		lease_see_new_link(a, &row);
 	if (r->answers)
@@ -152,6 +157,8 @@ static void take_answer(struct goal *g, struct allocation *a,
 		row.view = xmemdup(r->view, sizeof(*r->view));
 	}
 	(void)allocation_put(g, a, &row);
+	if (lease_report_change(g, a)) /* either address may be that of a Service */
+		settle_descriptions(g->s);
 	link_reach(g, a, stage);
 	files_write_soon(g, a);
 }
@@ -302,7 +309,7 @@ void step_update(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool gets_address = row->change &&
 				  strlist_has(&row->change->paths, CHANGE_LEASE) &&
-				  !config_withholds_lease(row->config);
+				  !config_withholds_lease(row->config) && !row->is_bridged.v;
 	struct device_probe probe = {.if_name = row->pod_if_name};
 	struct device_attach request = attach_request(ATTACH_UPDATE);
 	struct err err;

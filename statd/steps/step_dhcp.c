@@ -18,6 +18,8 @@
  * repeated, and ipam-dhcp declines the address: RFC 2131, 3.1. A link with an address from a range visits such a
  * namespace too if it has to send the probe itself, but gets no lease there.
  *
+ * A running pod whose lease is over gets the next one as the answer to RENEW, with the same checks (leases.h).
+ *
  * During a visit the allocation stays preparing or releasing. If this process ends, the namespace
  * does too, and the device is freed.
  */
@@ -31,7 +33,10 @@
 #include "statd/addresses/claim_defaults.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/allocations/addresses.h"
+#include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_limits.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/inspection.h"
 #include "statd/upkeep/leases.h"
 #include "statd/upkeep/renewals.h"
 
@@ -226,11 +231,27 @@ static void on_packet_socket(struct goal *g, struct allocation *a, const struct 
 		g->sockets.packet_fd = take_fd(&fds[0]);
 }
 
+/* The MAC address from which a lease is renewed if a guest may have the leased address, or NULL. A veth on a bridge is meant
+ * for guests, so its renewals do not depend on when statd learns of one. */
+static char *mac_of_guest(const struct allocation *a, const struct alloc_row *row)
+{
+	if (a->aim != AIM_KEEP || !(row->is_bridged.v || alloc_row_is_on_bridge(row)))
+		return NULL;
+	return xstrdup_opt(config_mac(row->config) ? config_mac(row->config)
+						   : learnt_of(row->config)->client_mac);
+}
+
+/* A pod may give its link's name to another one. A bond is known only by its name. */
 void step_packet_socket(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const struct netns_socket request = {
-		.protocol = {NETNS_DHCP, true}, .if_name = row->pod_if_name};
+	const bool has_index =
+		a->aim == AIM_KEEP && row->link && !config_is_member(row->config);
+	cleanup_free char *mac = mac_of_guest(a, row);
+	const struct netns_socket request = {.protocol = {NETNS_DHCP, true},
+		.if_name = row->pod_if_name,
+		.ifindex = has_index ? row->link->ifindex : (struct rec_int){0},
+		.has_frames = {mac != NULL, mac != NULL}};
 	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
 
 	goal_call(g, PEER_NETNSD_DHCP, API_NETNS_SOCKET, &request, &netns_fd, on_packet_socket);
@@ -270,8 +291,9 @@ static bool is_stable_client(const struct device_config *config, const char *cli
 	return stable && client_mac && strcasecmp(stable, client_mac) == 0;
 }
 
-static void learn_lease(
-	struct goal *g, struct alloc_row *row, const struct address_result *result)
+/* The row has the lease also after a failure, so that an undo gives it back. */
+static int learn_lease(struct goal *g, struct alloc_row *row,
+	const struct address_result *result, struct err *err)
 {
 	const struct taken_addresses *taken = &g->s->address_turns.taken;
 	const char *why = taken_is_next_hop(taken, result->addresses.v[0])
@@ -279,15 +301,12 @@ static void learn_lease(
 				  : taken_node_use(taken, result->addresses.v[0]);
 	struct learnt *learnt = config_learnt(row->config);
 	cleanup_free char *host_name = NULL;
-	struct err err;
+	int rc;
 
 	drop_leased_address(row->config);
-	if (why)
-		(void)err_set(&err, ERR_BUSY, "the DHCP server has given %s, but %s",
-			result->addresses.v[0], why);
-	if (why || row_learn(g->s, row, result, ORIGIN_DHCP, &err) < 0)
-		goal_fail(g, &err);
-	/* also of a lease that is refused, so that the undo gives it back */
+	rc = why ? err_set(err, ERR_BUSY, "the DHCP server has given %s, but %s",
+			   result->addresses.v[0], why)
+		 : row_learn(g->s, row, result, ORIGIN_DHCP, err);
 	str_replace(&row->leased, result->addresses.v[0]);
 	free(learnt->lease);
 	learnt->lease = rec_ip_new(row->leased);
@@ -296,6 +315,7 @@ static void learn_lease(
 	learnt->lease_end = lease_end_after(result->seconds);
 	host_name = row_host_name(g->s, row);
 	str_replace(&learnt->host_name, host_name);
+	return rc;
 }
 
 /* Returns the step that probes a newly leased address, or 0. Usually the link sends the probe itself (STEP_ASK_ALONE).
@@ -319,14 +339,39 @@ static uint64_t probe_of_lease(const struct goal *g, const struct allocation *a)
 	return DUE_IF(!pool->address_space, STEP_ASK);
 }
 
+/* Whether the link of a running pod can probe after the node, which reaches only its own subnets. The members of a bond may
+ * answer with their own MAC addresses. */
+static bool can_probe_in_pod(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	return a->search.asked && g->now.step != STEP_ASK_ALONE && row->link &&
+	       !config_is_member(row->config);
+}
+
 /* In a pod the link is up already, and gets the address as an update. */
 void dhcp_use_lease(struct goal *g, struct allocation *a)
 {
 	struct alloc_row row;
 
-	if (a->aim != AIM_ATTACHED)
+	if (a->aim == AIM_KEEP && can_probe_in_pod(g, a)) {
+		a->search.round = 0;
+		a->due |= DUE(STEP_ASK_ALONE);
+		return;
+	}
+	if (a->aim == AIM_KEEP &&
+		row_find_rival(g->s, allocation_row(g, a), allocation_row(g, a)->leased)) {
+		a->due |= DUE(STEP_RENEW); /* it has come during the probe; check again */
+		return;
+	}
+	if (a->aim == AIM_PREPARED)
 		return;
 	allocation_take(g, a, &row);
+	if (a->aim == AIM_KEEP) {
+		lease_set_found(g, &row);
+		inspection_start(g->s, a->key, &row);
+		a->due |= DUE(STEP_RENEW);
+	}
 	lease_set_withheld(&row, false);
 	(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
 	if (row.filter)
@@ -334,13 +379,24 @@ void dhcp_use_lease(struct goal *g, struct allocation *a)
 	(void)allocation_put(g, a, &row);
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	link_describe(g, a);
-	link_reach(g, a, LINK_UP);
+	link_reach(g, a, a->aim == AIM_KEEP ? LINK_IN_USE : LINK_UP);
 	a->due |= DUE(STEP_UPDATE);
+}
+
+/* For a running pod. */
+static void decline_new_lease(
+	struct goal *g, struct allocation *a, const char *address, const struct err *why)
+{
+	str_replace(&a->declined, address);
+	a->due |= DUE(STEP_RENEW);
+	lease_set_lacking(g, a, why->message);
 }
 
 void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure)
 {
-	if (a->search.n_skipped > MAX_DECLINES)
+	if (a->aim == AIM_KEEP)
+		decline_new_lease(g, a, allocation_row(g, a)->leased, failure);
+	else if (a->search.n_skipped > MAX_DECLINES)
 		dhcp_failed(g, a, failure);
 	else
 		a->due |= DUE(a->aim == AIM_PREPARED && g->now.step == STEP_ASK ? STEP_VISIT
@@ -352,11 +408,12 @@ static void take_lease(
 {
 	struct alloc_row row;
 	uint64_t probe;
+	struct err err;
 
 	lease_drop_news(g, a);
 	allocation_take(g, a, &row);
-	if (!result->is_unanswered.v)
-		learn_lease(g, &row, result);
+	if (!result->is_unanswered.v && learn_lease(g, &row, result, &err) < 0)
+		goal_fail(g, &err);
 	row.is_lease_new = (struct rec_bool){true, true};
 	(void)allocation_put(g, a, &row);
 	if (goal_has_failed(g))
@@ -372,6 +429,129 @@ static void take_lease(
 		.n_skipped = a->search.n_skipped};
 	a->due |= probe;
 }
+
+/* --- a new lease for a running pod -------------------------------------------------------- */
+
+void new_lease_postpone(struct goal *g, struct allocation *a, const struct err *err)
+{
+	free(take_ptr(a->search.doubt));
+	a->due &= ~DUE(STEP_RENEW);
+	a->claim->chores |= DUE(STEP_RENEW);
+	lease_set_lacking(g, a, err->message);
+}
+
+/* The address that the pod's containers know. */
+static const char *known_address(const struct alloc_row *row)
+{
+	return row->former_lease ? row->former_lease : row->leased;
+}
+
+/* What a running pod may not be given. It can write its server's answers itself, so it gets no next hop of the node that it
+ * did not have before. */
+static struct ip_set addresses_of_node(const struct statd *s, const struct alloc_row *row)
+{
+	struct ip_set set = {0};
+	struct ip own = {0};
+
+	taken_add_node(&s->address_turns.taken, &set);
+	if (taken_is_next_hop(&s->address_turns.taken, known_address(row)) &&
+		ip_parse(known_address(row), &own))
+		ip_set_remove(&set, &(struct ip_set){&(struct ip_span){own, own}, 1});
+	return set;
+}
+
+/* Returns 1, with err, if another device or the node has the address. */
+static int check_new_lease(const struct statd *s, const struct alloc_row *row,
+	const char *address, struct err *err)
+{
+	cleanup_ip_set struct ip_set of_node = addresses_of_node(s, row);
+	const struct alloc_row *rival = row_find_rival(s, row, address);
+	struct ip ip = {0};
+
+	(void)ip_parse(address, &ip);
+	if (rival || ip_set_has(&of_node, ip)) {
+		(void)err_set(err, ERR_BUSY,
+			"the DHCP server has given %s, which %s%s has already", address,
+			rival ? "device " : "the node or one of its next hops",
+			rival ? rival->device_name : "");
+		return 1;
+	}
+	if (!str_equal(address, known_address(row)) &&
+		limits_check_row(&s->config.spec.pools, row, err) < 0)
+		return err_wrap(err, "the DHCP server has given %s", address);
+	return 0;
+}
+
+/* Puts the lease into the row, whose link stays without it. */
+static int store_new_lease(struct goal *g, struct allocation *a,
+	const struct address_result *lease, struct err *err)
+{
+	struct device_config config;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (!row.former_lease)
+		row.former_lease = xstrdup(row.leased);
+	if (learn_lease(g, &row, lease, err) < 0) {
+		rec_fini(&rec_alloc_row, &row);
+		return -1;
+	}
+	config = *row.config;
+	config.learnt->lease_end = (struct rec_int){0, true};
+	rec_copy(&rec_device_config, row.config, allocation_row(g, a)->config);
+	follow_change(&row, &config);
+	(void)allocation_put(g, a, &row);
+	return 0;
+}
+
+static void take_new_lease(
+	struct goal *g, struct allocation *a, const struct address_result *lease)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+	struct err err;
+	int rc;
+
+	lease_drop_news(g, a);
+	if (strlist_has(
+		    &row->addresses, row->leased)) { /* STEP_UPDATE has failed to remove it */
+		a->claim->chores |= DUE(STEP_UPDATE) | DUE(STEP_RENEW);
+		return;
+	}
+	rc = check_new_lease(g->s, row, lease->addresses.v[0], &err);
+	if (rc > 0) {
+		decline_new_lease(g, a, lease->addresses.v[0], &err);
+		return;
+	}
+	if (rc < 0 || store_new_lease(g, a, lease, &err) < 0) {
+		new_lease_postpone(g, a, &err);
+		return;
+	}
+	a->search = (struct address_search){.since_ms = now_ms()};
+	if (!pool->conflict_detection.set || pool->conflict_detection.v)
+		a->search.asked = 1u << index_of_lease(allocation_row(g, a)->config);
+	if (a->search.asked && !pool->address_space)
+		a->due |= DUE(STEP_ASK);
+	else
+		dhcp_use_lease(g, a);
+}
+
+/* lease may be NULL. */
+static void take_renewal(
+	struct goal *g, struct allocation *a, const struct address_result *lease)
+{
+	const bool is_wanted = a->is_seeking && lease_is_sought(g->s, allocation_row(g, a));
+
+	if (!a->is_seeking)
+		lease_take_answer(g, a, lease);
+	renewal_end(g, a, NULL);
+	if (is_wanted && lease && !a->declined)
+		take_new_lease(g, a, lease);
+	else
+		free(take_ptr(a->declined));
+}
+
+/* --- the calls ---------------------------------------------------------------------------- */
 
 static void on_asked(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
@@ -389,8 +569,7 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	} else if (g->now.step == STEP_RELEASE) {
 		forget_lease(g, a);
 	} else {
-		lease_take_answer(g, a, ((const struct address_renewed *)result)->lease);
-		renewal_end(g, a, NULL);
+		take_renewal(g, a, ((const struct address_renewed *)result)->lease);
 	}
 }
 
@@ -408,11 +587,16 @@ static struct rec_int seconds_of(const struct statd *s, const struct alloc_row *
 	return lease_seconds_left(row);
 }
 
-static void ask(struct goal *g, const struct allocation *a, enum api_method method)
+/* seek may be NULL. */
+static void ask(struct goal *g, const struct allocation *a, enum api_method method,
+	struct address_seek *seek)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	cleanup_free char *id = row_address_id(row), *host_name = row_host_name(g->s, row);
+	cleanup_free char *mac = mac_of_guest(a, row);
 	const struct address_leased request = {
+		.seek = seek,
+		.mac = mac,
 		.id = id,
 		.address = row->leased,
 		.iaid = iaid_of(row),
@@ -497,10 +681,19 @@ void step_lease(struct goal *g, struct allocation *a)
 
 void step_release(struct goal *g, struct allocation *a)
 {
-	ask(g, a, API_ADDRESS_RELEASE);
+	ask(g, a, API_ADDRESS_RELEASE, NULL);
 }
 
 void step_renew(struct goal *g, struct allocation *a)
 {
-	ask(g, a, API_ADDRESS_RENEW);
+	struct address_seek seek = {.declined = a->declined};
+	cleanup_ip_set struct ip_set of_node = {0};
+
+	a->is_seeking = lease_is_sought(g->s, allocation_row(g, a));
+	if (a->is_seeking)
+		of_node = addresses_of_node(g->s, allocation_row(g, a));
+	of_node.n = MIN(of_node.n, REC_MAX_ITEMS);
+	ip_set_format(&of_node, &seek.of_node);
+	ask(g, a, API_ADDRESS_RENEW, a->is_seeking ? &seek : NULL);
+	strlist_fini(&seek.of_node);
 }

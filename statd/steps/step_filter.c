@@ -23,6 +23,7 @@
 #include "statd/plan/claim_filter.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/leases.h"
 
 static const struct rec_int uncertain = {0, true};
 
@@ -156,11 +157,13 @@ static const struct alloc_row *row_of_interface(
 	return row;
 }
 
+/* An address whose lease is over may be another host's. */
 static void add_configured(const struct alloc_row *row, size_t max, struct strlist *to)
 {
 	LIST_FOR_EACH (
 		const struct address_option, address, &config_interface(row->config)->addresses)
-		if (to->n < max)
+		if (to->n < max && !(lease_is_over(row) &&
+					   config_withholds(row->config, address->address)))
 			strlist_add(to, address->address->text);
 }
 

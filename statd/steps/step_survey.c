@@ -41,13 +41,16 @@ static size_t count_addresses(const struct goal *g, const struct allocation *a)
 
 /* --- what is done about an address that is taken ------------------------------------------ */
 
-void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err)
+void address_check_failed(struct goal *g, struct allocation *a, const struct err *err)
 {
 	struct err wrapped = *err;
 
 	(void)err_wrap(&wrapped, "checking the addresses of device %s",
 		allocation_row(g, a)->device_name);
-	goal_fail(g, &wrapped);
+	if (a->aim == AIM_KEEP)
+		new_lease_postpone(g, a, &wrapped);
+	else
+		goal_fail(g, &wrapped);
 }
 
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why)
@@ -229,6 +232,8 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 	}
 	if (!a->search.hash.set || survey->hash.v != a->search.hash.v)
 		taken_set_node(taken, survey);
+	if (a->aim == AIM_KEEP) /* for a lease that is still to come */
+		return;
 	/* another manager may have reported another state since the request */
 	rc = survey->hash.v == taken->hash.v ? skip_those_of_node(g, a) : 1;
 	if (rc > 0)

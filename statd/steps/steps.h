@@ -83,7 +83,7 @@ step_fn step_address;
 
 /* step_survey.c: addresses that the node has */
 step_fn step_survey;
-void address_check_failed(struct goal *g, const struct allocation *a, const struct err *err);
+void address_check_failed(struct goal *g, struct allocation *a, const struct err *err);
 /* An address of the allocation's parameters, borrowed until the row changes. */
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i);
 /* Whether the user has chosen that address. */
@@ -107,6 +107,8 @@ int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *e
  * `failure` if it has declined too many addresses. */
 void dhcp_use_lease(struct goal *g, struct allocation *a);
 void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *failure);
+/* A running pod cannot have its new lease now. The checks are repeated later. */
+void new_lease_postpone(struct goal *g, struct allocation *a, const struct err *err);
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
 

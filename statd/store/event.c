@@ -29,6 +29,7 @@ static const struct {
 	[EVENT_ATTACHED_LATE] = {"AttachedLate", "Warning", "Attach"},
 	[EVENT_ATTACH_INCOMPLETE] = {"AttachIncomplete", "Warning", "Attach"},
 	[EVENT_LEASE_LOST] = {"LeaseLost", "Warning", "Renew"},
+	[EVENT_ADDRESS_CHANGED] = {"AddressChanged", "Warning", "Renew"},
 	[EVENT_LEFTOVER_FREED] = {"LeftoverFreed", "Warning", "Free"},
 	[EVENT_PREPARE_WAITS] = {"PrepareWaiting", "Normal", "Prepare"},
 	[EVENT_ATTACH_WAITS] = {"AttachWaiting", "Normal", "Attach"},
@@ -125,7 +126,7 @@ bool event_admit(struct events *e, const char *uid, enum event_reason reason, ui
  * so is a problem with another text after a change of the configuration, or of another container. */
 static uint64_t occasion_of(enum event_reason reason, const char *text)
 {
-	if (reason == EVENT_DEVICE_UPDATED)
+	if (reason == EVENT_DEVICE_UPDATED || reason == EVENT_ADDRESS_CHANGED)
 		return now_ms();
 	if (reason == EVENT_REMOTE_CPUS || str_equal(reasons[reason].action, "Configure"))
 		return siphash_stable(text, strlen(text));

@@ -27,6 +27,8 @@ enum event_reason {
 	EVENT_ATTACH_INCOMPLETE,
 	/* The pod's DHCP lease is not being renewed, or has ended. */
 	EVENT_LEASE_LOST,
+	/* The running pod has lost its DHCP lease, and has taken another address from the server. The Event names both addresses. */
+	EVENT_ADDRESS_CHANGED,
 	/* statd frees a device that an interrupted prepare has left on the host. The claim gets the Event. */
 	EVENT_LEFTOVER_FREED,
 	/* A prepare takes more than 2 seconds. The claim and its pod get the Event, which says what statd is

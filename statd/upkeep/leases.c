@@ -31,6 +31,13 @@ static bool has_ended(const struct alloc_row *row)
 	return left.set && left.v == 0;
 }
 
+bool lease_is_over(const struct alloc_row *row)
+{
+	const struct rec_int end = learnt_of(row->config)->lease_end;
+
+	return config_withholds_lease(row->config) && end.set && end.v == 0;
+}
+
 /* --- withholding the address -------------------------------------------------------------- */
 
 void lease_set_withheld(struct alloc_row *row, bool is_withheld)
@@ -64,14 +71,25 @@ static void report_loss(struct goal *g, const struct alloc_row *row, const char 
 		EVENT_LEASE_LOST, note);
 }
 
+/* The caller frees the text. */
+static char *describe_lack(const struct alloc_row *row, const char *why)
+{
+	if (row->is_bridged.v)
+		return xasprintf(
+			"%s. The pod's guest still uses %s, and netclaim cannot change that: restart the virtual machine, unless the server leases the address again",
+			why, row->leased);
+	return xasprintf("%s. The pod has lost %s, and has no other lease yet", why,
+		row->former_lease ? row->former_lease : row->leased);
+}
+
 static void end_lease(
 	struct goal *g, struct allocation *a, struct alloc_row *row, const char *why)
 {
 	const bool is_news = !config_withholds_lease(row->config) || !has_ended(row);
-	cleanup_free char *text = xasprintf(
-		"%s. The pod is without %s until the server leases it again; a new pod would get another address",
-		why, row->leased);
+	cleanup_free char *text = describe_lack(row, why);
 
+	if (row->filter && !lease_is_over(row))
+		row->filter->anti_spoofing.v = 0;
 	lease_set_withheld(row, true);
 	config_learnt(row->config)->lease_end = (struct rec_int){0, true};
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
@@ -116,6 +134,64 @@ void lease_see_new_link(struct allocation *a, struct alloc_row *row)
 			a, row, "the DHCP server has not confirmed it for the new link yet");
 }
 
+/* --- a new lease for a running pod -------------------------------------------------------- */
+
+/* A manager that cannot update a link would not remove the old address. */
+bool lease_is_sought(const struct statd *s, const struct alloc_row *row)
+{
+	const struct address_pool *pool = row_address_pool(s, row);
+	const enum peer_role manager = peer_role_of_manager(row->manager);
+
+	return lease_is_over(row) && !row->is_bridged.v && pool && pool->dhcp &&
+	       row_is_attached(s, row, row->sandbox_id) &&
+	       peer_can(&s->peers, manager, ABILITY_UPDATE);
+}
+
+void lease_set_lacking(struct goal *g, struct allocation *a, const char *why)
+{
+	cleanup_free char *text = describe_lack(allocation_row(g, a), why);
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	set_no_lease(a, &row, text);
+	if (allocation_put(g, a, &row))
+		report_loss(g, allocation_row(g, a),
+			problem_text(allocation_row(g, a), PROBLEM_NO_LEASE));
+}
+
+void lease_set_found(struct goal *g, struct alloc_row *row)
+{
+	config_learnt(row->config)->lease_end = lease_end_after(row->offer->seconds);
+	finding_report_end(g->s, row, "it has a DHCP lease again");
+}
+
+bool lease_report_change(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *now = allocation_row(g, a);
+	cleanup_free char *note = NULL;
+	struct alloc_row row;
+
+	if (!now->former_lease || config_withholds_lease(now->config) ||
+		!strlist_has(&now->addresses, now->leased))
+		return false;
+	allocation_take(g, a, &row);
+	if (!str_equal(row.former_lease, row.leased)) {
+		note = xasprintf(
+			"the DHCP server has changed the address of %s in %s from %s to %s",
+			row.pod_if_name,
+			row_is_of_command(g->s, &row) && row.pod_claim_name ? row.pod_claim_name
+			: row.pod_name                                      ? row.pod_name
+									    : row.claim_name,
+			row.former_lease, row.leased);
+		LOG(WARN, FIELDS(F("claim", row.claim_uid), F("pod", row.pod_uid)), "%s", note);
+		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
+			EVENT_ADDRESS_CHANGED, note);
+	}
+	free(take_ptr(row.former_lease));
+	(void)allocation_put(g, a, &row);
+	return note != NULL;
+}
+
 /* --- reports of ipam-dhcp ----------------------------------------------------------------- */
 
 static void drop_news(struct node_claim *claim, const char *id)
@@ -137,8 +213,11 @@ void lease_drop_news(struct goal *g, struct allocation *a)
 
 void lease_add_news(struct node_claim *claim, const struct address_lost *news)
 {
+	const struct address_lost *waiting = LIST_FIND(&claim->leases, id, news->id);
 	struct address_lost copy;
 
+	if (waiting && news->has_new_mac.v) /* it is repeated, and must not replace a loss */
+		return;
 	drop_news(claim, news->id);
 	rec_copy(api_method_info(API_ADDRESS_LOST)->request, &copy, news);
 	LIST_ADD(&claim->leases, copy);
@@ -202,12 +281,20 @@ void lease_take_news(struct goal *g, struct allocation *a)
 
 	if (!news || !allocation_row(g, a)->leased)
 		return;
+	if (news->is_sought.v) {
+		a->claim->chores |= DUE(STEP_RENEW); /* whose answer has the lease */
+		return;
+	}
 	lease_take_answer(g, a, news->lease);
 	allocation_take(g, a, &row);
-	if (!news->reason || news->is_overdue.v) {
+	if (news->has_new_mac.v) { /* the update shows whether a guest has the old one */
+		strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+		a->claim->chores |= DUE(STEP_UPDATE) | DUE(STEP_RENEW);
+	} else if (!news->reason || news->is_overdue.v) {
 		take_lease_back(g, a, &row, news);
 	} else if (news->is_over.v) {
 		end_lease(g, a, &row, news->reason);
+		a->claim->chores |= DUE_IF(lease_is_sought(g->s, &row), STEP_RENEW);
 	} else {
 		set_no_lease(a, &row, *news->reason ? news->reason : "no reason given");
 		report_loss(g, &row, problem_text(&row, PROBLEM_NO_LEASE));
@@ -225,6 +312,13 @@ bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row)
 	if (config_is_member(row->config))
 		return sandbox_netns(&s->sandboxes, row->sandbox_id) >= 0;
 	return row_is_attached(s, row, row->sandbox_id);
+}
+
+uint64_t lease_steps_of_renewal(const struct statd *s, const struct alloc_row *row)
+{
+	if (!lease_can_be_renewed(s, row))
+		return 0;
+	return DUE(STEP_RENEW) | DUE_IF(lease_is_sought(s, row), STEP_SURVEY);
 }
 
 void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err)

@@ -5,15 +5,26 @@
  * Keeps a DHCP address on a pod's link only while there is a lease for it. At all
  * other times the address is withheld: it stays in the row, and the manager leaves it off the link.
  *
- *	the lease is refused, or ends   withheld until ipam-dhcp has the same address again
+ *	the lease is refused, or ends   withheld until there is a new lease, which may have another address
  *	a repair makes a new link       withheld until the server confirms the lease
  *	a new sandbox, as after a boot  withheld while the attach asks for a lease, which may have another address
  *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
+ *
+ * A running pod gets its new lease by these steps. ipam-dhcp asks between two settles, so that no goal waits for a server:
+ *
+ *	the loss ─▶ UPDATE ─▶ SURVEY ─▶ RENEW: seek                         the link is without an address
+ *	a grant  ─▶ SURVEY ─▶ RENEW: the lease ─▶ ASK ─▶ ASK_ALONE          the row has the new one, withheld
+ *	                                          ├─▶ RENEW: decline
+ *	                                          └─▶ UPDATE ─▶ RENEW: keep   the link has it
+ *
+ * The lease counts as over until the last line, so a statd that is killed before it checks the address again.
  */
 
 #include "statd/state_machine/goal.h"
 
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
+/* STEP_RENEW and what must precede it; none if the lease cannot be renewed. */
+uint64_t lease_steps_of_renewal(const struct statd *s, const struct alloc_row *row);
 /* Gives the row the problem that its lease is not renewed. err NULL: it is renewed. */
 void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err);
 
@@ -25,6 +36,17 @@ void lease_take_answer(
 	struct goal *g, struct allocation *a, const struct address_result *answer);
 /* Forgets the reports about an allocation's earlier lease. */
 void lease_drop_news(struct goal *g, struct allocation *a);
+
+/* Whether the address is withheld because a server has refused it, or its lease has expired. */
+bool lease_is_over(const struct alloc_row *row);
+/* Whether the running pod takes the next address that a server grants. A guest would not notice the change. */
+bool lease_is_sought(const struct statd *s, const struct alloc_row *row);
+/* Gives the row the problem that its pod has no address, for this reason. */
+void lease_set_lacking(struct goal *g, struct allocation *a, const char *why);
+/* For the copy of a row whose sought lease has passed the checks. */
+void lease_set_found(struct goal *g, struct alloc_row *row);
+/* Sends the Event for a changed address, once the pod has it. Returns true if it did. */
+bool lease_report_change(struct goal *g, struct allocation *a);
 
 /* For the copy of a row whose link is new in its pod, and has no address yet. */
 void lease_see_new_link(struct allocation *a, struct alloc_row *row);

@@ -139,8 +139,8 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
-	       (claim->chores & (DUE_IF(lease_can_be_renewed(g->s, row), STEP_RENEW) |
-					DUE_IF(row_can_be_inspected(g->s, row), STEP_INSPECT) |
+	       (claim->chores & DUE(STEP_RENEW) ? lease_steps_of_renewal(g->s, row) : 0) |
+	       (claim->chores & (DUE_IF(row_can_be_inspected(g->s, row), STEP_INSPECT) |
 					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Random events of a node beside a real dnsmasq, which forgets its leases and gives them away.
+"""Random events of a node beside a real dnsmasq, which forgets its leases, gives them away,
+and gets new reservations.
 
 After each event the node must settle so that
 
     no pod has an address that the server gave to another host
-    a pod that has no address says so
+    each pod has one address, which is its reserved one if it has a reservation
+    no two pods have the same address, and the router reaches each pod at the one in its status
     no pod that has ended has a lease, unless it was a StatefulSet's
 """
 
@@ -18,7 +20,7 @@ import pytest
 import mprpc
 from lan_node import LanNode, addresses_of, kinds, pod_named
 from procs import wait_for
-from world import LAN, UPLINK
+from world import LAN, UPLINK, reaches
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
@@ -26,7 +28,7 @@ RENEWS_SOON = ("--dhcp-option=58,3", "--dhcp-option=59,60")  # dnsmasq ignores a
 ADDRESSES = "192.0.2.100,192.0.2.199"
 STATEFUL = ("db-0", "db-1")
 NAMES = (*STATEFUL, "job-1", "web-x7k2p")
-SETTLE_SECONDS = 30
+SETTLE_SECONDS = 45  # a pod that is given the address of another one pauses for 10, then 20
 
 
 class Walk:
@@ -34,6 +36,8 @@ class Walk:
         self.node, self.world, self.random = node, node.world, random.Random(seed)
         self.server = node.serve("--dhcp-authoritative", *RENEWS_SOON, addresses=ADDRESSES)
         self.pods, self.given_away, self.story = {}, set(), []
+        self.reserved = {}  # by the pod's name
+        self.unreserved = list(range(210, 250))
         node.start_networks({"name": "lan", "parent": UPLINK, "dhcp": True})
 
     def leases(self):
@@ -42,11 +46,13 @@ class Walk:
     def rewrite_leases(self, change):
         self.server.stop()
         self.server.leases.write_text("".join(" ".join(line) + "\n" for line in change()))
-        self.server.start("--dhcp-authoritative", *RENEWS_SOON, addresses=ADDRESSES)
+        hosts = [f"--dhcp-host={name},{address}" for name, address in self.reserved.items()]
+        self.server.start("--dhcp-authoritative", *RENEWS_SOON, *hosts, addresses=ADDRESSES)
 
     def give_away(self, addresses):
         """The server forgets all pods, and leases these addresses to other hosts."""
         self.given_away |= set(addresses)
+        self.reserved = {n: a for n, a in self.reserved.items() if a not in self.given_away}
         end = str(int(time.time()) + 3600)
         self.rewrite_leases(
             lambda: [
@@ -91,6 +97,21 @@ class Walk:
     def reassign(self):
         self.give_away(self.some_addresses())
 
+    def reserve(self):
+        if self.unreserved:
+            name = self.random.choice(sorted(self.pods) or NAMES)
+            self.reserved[name] = f"192.0.2.{self.unreserved.pop()}"
+            self.rewrite_leases(self.leases)
+
+    def reserve_and_kill(self):
+        """The kill comes at some point of the change, unless no pod runs."""
+        refusals = self.server.count("DHCPNAK")
+        self.reserve()
+        deadline = time.monotonic() + 4
+        wait_for(lambda: self.server.count("DHCPNAK") > refusals or time.monotonic() > deadline)
+        time.sleep(self.random.uniform(0, 1))
+        self.kill()
+
     def kill(self):
         name = self.random.choice(sorted(self.node.daemons))
         self.node.restart(name)
@@ -133,18 +154,32 @@ class Walk:
     def assert_no_conflict(self):
         assert not self.conflicts(), self.story
 
+    def untruth_of(self, name, use):
+        addresses = addresses_of(use.pod)
+        if len(addresses) != 1 or addresses[0] != self.reserved.get(name, addresses[0]):
+            return f"{name} has {addresses}, and the reservation {self.reserved.get(name)}"
+        if use.claim.status[0].get("networkData", {}).get("ips") != [f"{addresses[0]}/24"]:
+            return f"{name} has {addresses}, and the status {use.claim.status}"
+        return None if reaches(self.world.peer, addresses[0]) else f"{name} does not answer"
+
     def untruths(self):
-        without = sorted(name for name, use in self.pods.items() if not addresses_of(use.pod))
-        reported = sorted(row["PodName"] for row in self.node.rows() if row.get("LeaseLost"))
+        addresses = [address for use in self.pods.values() for address in addresses_of(use.pod)]
+        assert len(set(addresses)) == len(addresses), (addresses, self.story)
         holders = {line[3] for line in self.leases()} - {"*", *self.pods, *STATEFUL}
         return [
             *(f"{name} has the address of another host" for name in self.conflicts()),
             *(f"{name} has ended, and has a lease" for name in holders),
-            *([f"{without} have no address, {reported} say so"] if without != reported else []),
+            *(
+                f"{row['PodName']}: {row['Note']}"
+                for row in self.node.rows()
+                if row.get("LeaseLost")
+            ),
+            *filter(None, (self.untruth_of(name, use) for name, use in self.pods.items())),
         ]
 
     def step(self):
         events = [self.start_or_end] * 4 + [self.reassign, self.kill, self.lose_parent, self.boot]
+        events += [self.reserve, self.reserve_and_kill]
         event = self.random.choice(events)
         self.story.append(event.__name__)
         event()
@@ -156,4 +191,5 @@ def test_leases_stay_true(procs, rundir, world, seed, steps):
     walk = Walk(LanNode(procs, rundir, world), int(os.environ.get("NETCLAIM_SEED", seed)))
     for _ in range(steps):
         walk.step()
-    assert {"reassign", "lose_parent", "boot"} <= set(walk.story) or "NETCLAIM_SEED" in os.environ
+    expected = {"reassign", "lose_parent", "boot", "reserve_and_kill"}
+    assert expected <= set(walk.story) or "NETCLAIM_SEED" in os.environ

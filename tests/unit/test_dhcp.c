@@ -212,6 +212,56 @@ START_TEST(end_of_a_lease)
 }
 END_TEST
 
+/* Returns the time of its next DISCOVER. */
+static uint64_t grant_and_decline(struct client *c, uint64_t now)
+{
+	expect_sent(c, DHCP_DISCOVER, ALL, now);
+	(void)answer(c, DHCP_OFFER, "10.0.0.8", now);
+	expect_sent(c, DHCP_REQUEST, ALL, now);
+	ck_assert_int_eq(answer(c, DHCP_ACK, "10.0.0.8", now), CLIENT_LEASED);
+	client_decline(c, now);
+	expect_sent(c, DHCP_DECLINE, ALL, now);
+	ck_assert_uint_eq(sent.wanted.s_addr, ip("10.0.0.8").s_addr);
+	return c->due_ms;
+}
+
+START_TEST(search_takes_another_address_and_declines_ever_more_slowly)
+{
+	static const uint64_t pauses_ms[] = {10000, 20000, 40000, 80000, 80000};
+	struct client c;
+	uint64_t now = 0;
+
+	client_seek(&c, &id, ip("10.0.0.7"), now);
+	for (size_t i = 0; i < ARRAY_SIZE(pauses_ms); i++) {
+		ck_assert_uint_eq(grant_and_decline(&c, now), now + pauses_ms[i]);
+		now += pauses_ms[i];
+	}
+}
+END_TEST
+
+/* A server that knows only the client's own MAC address does not answer a substitute. */
+START_TEST(search_returns_from_a_substitute)
+{
+	struct ip own = {0};
+	struct ip_span span;
+	struct client c;
+
+	ck_assert(ip_parse("10.0.0.2", &own));
+	span = (struct ip_span){own, own};
+	client_seek(&c, &id, ip("10.0.0.7"), 0);
+	c.of_node = &(struct ip_set){&span, 1};
+	expect_sent(&c, DHCP_DISCOVER, ALL, 0);
+	(void)answer(&c, DHCP_OFFER, "10.0.0.2", 0);
+	ck_assert(c.id.is_substitute);
+	for (int i = 0; i < 2; i++)
+		expect_sent(&c, DHCP_DISCOVER, ALL, c.due_ms);
+	ck_assert_int_eq(client_wake(&c, c.due_ms, &sent, &sent_to), CLIENT_LOST);
+	ck_assert(c.is_over && !c.id.is_substitute);
+	ck_assert_ptr_nonnull(strstr(c.problem.message, "offers only 10.0.0.2"));
+	expect_sent(&c, DHCP_DISCOVER, ALL, c.due_ms);
+}
+END_TEST
+
 START_TEST(refused_renewal)
 {
 	struct client c = leased();
@@ -446,6 +496,8 @@ int main(void)
 	tcase_add_test(client, offer_that_is_not_confirmed);
 	tcase_add_test(client, renewal);
 	tcase_add_test(client, end_of_a_lease);
+	tcase_add_test(client, search_takes_another_address_and_declines_ever_more_slowly);
+	tcase_add_test(client, search_returns_from_a_substitute);
 	tcase_add_test(client, refused_renewal);
 	tcase_add_test(client, confirmation);
 	tcase_add_test(client, only_addresses_of_the_node);

@@ -174,17 +174,6 @@ static int read_inspected_link(
 	return nl_link_get(k->pod, k->request->if_name, ret, err);
 }
 
-/* The pod's bridge receives the answers in place of such a link, and a guest may have its address by now. */
-static bool is_bridged(struct nl *pod, const struct link_info *link)
-{
-	cleanup_link_info struct link_info master = {0};
-	struct err gone;
-
-	return link->master &&
-	       nl_link_get_by_index(pod, (int)link->master, &master, &gone) == 0 &&
-	       str_equal(master.kind, "bridge");
-}
-
 /* Compares the pod's addresses with the subnets that the node has on this interface. Returns NULL if
  * an address is in one of them. Otherwise returns the first subnet of an IP family that the pod has. */
 static char *find_other_subnet(
@@ -289,7 +278,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	link_address_texts(&addresses, &ret->addresses);
 	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
 	ret->other_subnet = find_other_subnet(k->node, lan_of(&link, &port), &ret->addresses);
-	if (is_bridged(k->pod, &link))
+	if (link_is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
 	if (port.port_block == PORT_BLOCKED_BY_STP)
 		ret->is_stp_blocked = known(true);

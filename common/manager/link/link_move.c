@@ -332,6 +332,8 @@ struct giving {
 static void answer(const struct giving *g, const struct link_info *link, const char *if_name)
 {
 	g->ret->if_name = xstrdup(if_name);
+	if (link_is_bridged(g->ends->pod, link))
+		g->ret->is_bridged = (struct rec_bool){true, true};
 	if (link_setup_has_options(g->config) && (link->up || !attach_keeps_down(g->a) || attach_mode(g->a) == ATTACH_UPDATE))
 		link_setup_read(g->ends->pod, link, g->config, g->origin, &g->ret->mac, &g->ret->addresses);
 	else if (*link->mac)

@@ -36,6 +36,15 @@ static bool inherits(const struct device_config *config)
 	return config_interface(config)->addressing.v == ADDRESSING_INHERIT;
 }
 
+bool link_is_bridged(struct nl *pod, const struct link_info *link)
+{
+	cleanup_link_info struct link_info master = {0};
+	struct err gone;
+
+	return link->master && nl_link_get_by_index(pod, (int)link->master, &master, &gone) == 0 &&
+	       str_equal(master.kind, "bridge");
+}
+
 /* --- on the host -------------------------------------------------------------------------- */
 
 #define MAX_NAMED_PROGRAMS 32
@@ -327,12 +336,15 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
 }
 
-/* With the address the kernel deletes the routes that depend on it. */
-static int update_lease(const struct link_setup *s, int ifindex, struct err *err)
+/* With the address the kernel deletes the routes that depend on it. A port of a bridge does not get the address back,
+ * because the pod would then answer for it beside its guest. */
+static int update_lease(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
+	const int ifindex = link->ifindex;
 	struct link_address a;
 
-	if (!has_changed(s, CHANGE_LEASE) || !s->config->learnt || !s->config->learnt->lease)
+	if (!has_changed(s, CHANGE_LEASE) || !s->config->learnt || !s->config->learnt->lease ||
+		(!config_withholds_lease(s->config) && link_is_bridged(s->pod, link)))
 		return 0;
 	address_of(&(struct address_option){.address = s->config->learnt->lease}, &a);
 	if ((config_withholds_lease(s->config) ? nl_address_del(s->pod, ifindex, &a, err) : add_address(s, ifindex, &a, err)) < 0)
@@ -666,7 +678,7 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
-	if (link->up && (was_down || changes_routes(s)))
+	if (link->up && (was_down || (changes_routes(s) && !link_is_bridged(s->pod, link))))
 		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	else if (link->up)
 		keep_first(link_routes_add_own_table(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
@@ -690,7 +702,7 @@ int link_update(const struct link_setup *s, const struct link_info *link, struct
 	if (!s->config)
 		return 0;
 	(void)update_interface(s, link, first);
-	keep_first(update_lease(s, link->ifindex, &err), &err, first);
+	keep_first(update_lease(s, link, &err), &err, first);
 	keep_first(drop_advertised(s, link->ifindex, &err), &err, first);
 	return update_routing(s, link, first);
 }
@@ -729,10 +741,21 @@ static bool is_given(const struct link_setup *s, const struct link_address *a)
 	return ip_prefix_is_v6(&a->local) && (a->is_temporary || a->flags & IFA_F_MANAGETEMPADDR);
 }
 
+/* A guest has the addresses that its pod has taken from a bridged link. The link is down while that happens. */
+static void add_addresses_of_guest(const struct device_config *config, bool is_bridged, struct strlist *to)
+{
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(config)->addresses)
+		if ((is_bridged || !rec_ip_is_v6(option->address)) && !config_withholds(config, option->address) &&
+			to->n < MAX_LINK_ADDRESSES)
+			strlist_add_once(to, ip_prefix_text(&option->address->prefix).s);
+}
+
 void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config,
 	const struct link_origin *origin, char **mac, struct strlist *addresses)
 {
 	const struct link_setup s = {.config = config, .origin = origin};
+	const bool is_bridged = link_is_bridged(pod, link), was_down = !link->up;
+	const char *guest_mac = is_bridged ? config_interface(config)->mac : NULL;
 	size_t n_given = 0;
 	cleanup_link_info struct link_info now = {0};
 	cleanup_address_list struct address_list list = {0};
@@ -741,7 +764,7 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 	if (config_interface(config)->mac && nl_link_get_by_index(pod, link->ifindex, &now, &err) == 0)
 		link = &now;
 	if (*link->mac)
-		*mac = xstrdup(link->mac);
+		*mac = xstrdup(guest_mac ? guest_mac : link->mac);
 	if (nl_address_list_all(pod, link->ifindex, &list, &err) < 0)
 		return;
 	LIST_FOR_EACH (const struct link_address, a, &list)
@@ -749,6 +772,8 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 			list.v[n_given++] = *a;
 	list.n = n_given;
 	link_address_texts(&list, addresses);
+	if (is_bridged || (was_down && !config_interface(config)->stays_down.v))
+		add_addresses_of_guest(config, is_bridged, addresses);
 }
 
 bool link_setup_may_have_note(const struct device_config *config)

@@ -46,7 +46,11 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
  * other changes are still made. */
 int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
 
+/* Whether the pod has made the link a port of a bridge. That bridge receives its frames, and a guest may have its addresses. */
+bool link_is_bridged(struct nl *pod, const struct link_info *link);
+
 /* Reads the addresses that the link has in the pod, without those that the pod has added. With config NULL it reads all.
+ * A bridged link counts as having its configured addresses and MAC address.
  * link: as it was before it was set up with config. *mac is NULL if it has none. */
 void link_setup_read(struct nl *pod, const struct link_info *link, const struct device_config *config,
 	const struct link_origin *origin, char **mac, struct strlist *addresses);

@@ -42,12 +42,13 @@ def db_0(node, **more):
     return pod_named(node, "db-0", stateful_set="db", **more)
 
 
-def lease_to_host(server, world, address, *options):
-    """The pod's lease has ended, and the server has given its address to another host."""
+def lease_to_host(server, world, address, *options, is_last=False):
+    """The pod's lease has ended, and the server has given its address to another host.
+    is_last: the server has no other address."""
     mac = world.host.links()[UPLINK]["address"]
     server.stop()
     server.leases.write_text(f"{int(time.time()) + 3600} {mac} {address} laptop 00:6c\n")
-    server.start(*options, addresses=ADDRESSES)
+    server.start(*options, addresses=f"{address},{address}" if is_last else ADDRESSES)
     world.host.ip(f"address add {address}/24 dev {UPLINK}")
 
 
@@ -148,9 +149,11 @@ def test_new_sandbox_gets_another_address_after_a_refusal(node, world):
     node.start_networks(BY_DHCP)
     with db_0(node) as use:
         (address,) = addresses_of(use.pod)
-        lease_to_host(server, world, address, "--dhcp-authoritative")
+        lease_to_host(server, world, address, "--dhcp-authoritative", is_last=True)
         wait_for(lambda: not addresses_of(use.pod), 10, "the end of the address")
         use.detach()
+        server.stop()
+        server.start(addresses=ADDRESSES)
         use.pod, use.sandbox["sandboxID"] = None, "second"
         use.attach()
         assert addresses_of(use.pod) not in ([], [address])
@@ -167,7 +170,7 @@ def test_refused_address_leaves_the_pod_and_returns(node, world):
     node.start_networks(BY_DHCP | {"routes": routes, "hostAccess": True})
     with db_0(node) as use:
         (address,), routing = addresses_of(use.pod), routing_of(use.pod)
-        lease_to_host(server, world, address, "--dhcp-authoritative")
+        lease_to_host(server, world, address, "--dhcp-authoritative", is_last=True)
         wait_for(lambda: not addresses_of(use.pod), 10, "the end of the address")
         wait_for(lambda: network_ready(use) == ("False", "NoLease"))
         assert kinds(node) == ["no-lease"] and "ips" not in use.claim.status[0]["networkData"]
@@ -206,9 +209,9 @@ def test_repair_after_the_lease_went_to_another_host(node, world, options):
         unplug(node, world)
         lease_to_host(server, world, address, *options)
         plug(node, world)
-        assert not addresses_of(use.pod)
-        wait_for(lambda: "a new pod would get another" in node.statctl("status"), 10, "the refusal")
-        assert not addresses_of(use.pod) and network_ready(use) == ("False", "NoLease")
+        (new,) = wait_for(lambda: addresses_of(use.pod), 20, "an address")
+        assert new != address and source_seen(use.pod, world.peer, ROUTER[0]) == new
+        wait_for(lambda: network_ready(use) == ("True", "Attached") and not kinds(node))
 
 
 @pytest.mark.slow
