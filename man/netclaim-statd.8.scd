@@ -326,6 +326,10 @@ an Event after about an hour of retries.
 ; begin list: events
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
+_AddressChanged_ (Warning)
+	The running pod has lost its DHCP lease, and has taken another address from the server. The Event names
+	both addresses.
+
 _AddressConflict_ (Warning)
 	Another host or device has the pod's address. The pod keeps the address.
 

@@ -2211,7 +2211,7 @@ _tlbDynamicLb_ (integer, 0 to 1)
 ## Changes under a running pod
 
 A running pod gets each changed parameter of its pool that neither its claim nor its class sets,
-and the changed routes of its address pool. It keeps its addresses, the settings of *Adapter*, *Virtual
+and the changed routes of its address pool. It keeps its addresses (unless its DHCP server changes one), the settings of *Adapter*, *Virtual
 functions* (such as the VLAN) and *Bonds*, and these parameters:
 
 - _podIfName_
