@@ -49,6 +49,14 @@ A metric whose text begins with "Whether" is 1 or 0.
 	Whether the API server accepts statd's requests. It becomes 0 about 15 seconds after they began to fail.
 	Absent without a cluster.
 
+*netclaim_credential_expiry_timestamp_seconds* (gauge)
+	When the token or client certificate of statd's kubeconfig expires, in seconds since 1970. Absent if it
+	states no end, and for the token of a pod.
+
+*netclaim_credential_renewing* (gauge)
+	Whether statd renews that credential. It is 0 if the last attempt failed, and for all but a token that
+	is bound to a Node.
+
 *netclaim_config_fields_hidden* (gauge)
 	Whether the API server hides fields of the node's configuration.
 

@@ -296,13 +296,13 @@ void kube_transfer_start(struct kube_transfer *t)
 
 /* --- what came ---------------------------------------------------------------------------- */
 
-/* The token's file, which is read at once, has another one by now. */
+/* The token was renewed, or its file, which is read at once, has another one by now. */
 static bool has_newer_token(const struct kube_transfer *t)
 {
 	struct kube *kube = t->kube;
 	struct err err = ERR_INIT;
 
-	return kube->token.path && kube_token_refresh(&kube->token, true, &err) == 0 &&
+	return kube_token_refresh(&kube->token, true, &err) == 0 &&
 	       kube->token.generation != t->token_generation;
 }
 
@@ -415,6 +415,21 @@ static void on_progress(void *ctx)
 const char *kube_description(const struct kube *kube)
 {
 	return kube->access->description;
+}
+
+struct kube_token *kube_bearer(struct kube *kube)
+{
+	return &kube->token;
+}
+
+const char *kube_certificate(const struct kube *kube)
+{
+	return kube->files.now.texts[KUBE_FILE_CERT];
+}
+
+void kube_reread_certificates(struct kube *kube)
+{
+	kube_files_refresh(&kube->files);
 }
 
 void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx)

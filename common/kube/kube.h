@@ -22,6 +22,7 @@
 #include "common/kube/documents/json_mask.h"
 #include "common/kube/kube_access.h"
 #include "common/kube/kube_count.h"
+#include "common/kube/kube_token.h"
 
 struct kube;
 struct kube_call;
@@ -67,6 +68,12 @@ struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct 
  * later by themselves. May be called from any callback. NULL is fine. */
 void kube_free(struct kube *kube);
 const char *kube_description(const struct kube *kube); /* the access's */
+
+/* The token that requests are sent with, borrowed. */
+struct kube_token *kube_bearer(struct kube *kube);
+/* The client certificate as it was read last, in PEM; NULL: there is none. */
+const char *kube_certificate(const struct kube *kube);
+void kube_reread_certificates(struct kube *kube);
 
 /* Has cb called whenever a call or a watch fails in a way that may affect all: no answer, 401, 403 or a server error. */
 void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx);

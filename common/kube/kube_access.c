@@ -20,6 +20,7 @@
 
 #include "common/base/landlock.h"
 #include "common/base/util.h"
+#include "common/kube/kube_base64.h"
 #include "common/kube/kube_reader.h"
 #include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
@@ -120,43 +121,13 @@ void kube_secret_free(char *text)
 	free(text);
 }
 
-static int base64_digit(char c)
-{
-	static const char digits[] =
-		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-	const char *at = c ? strchr(digits, c) : NULL;
-
-	return at ? (int)(at - digits) : -1;
-}
-
-/* RFC 4648, 4, with line breaks as Go's decoder has it; NULL when it is none, or has a NUL in
- * it, which PEM has not. */
+/* NULL if it is not base64, or has a NUL in it, which PEM has not. */
 static char *base64_decode(const char *text)
 {
-	cleanup_free char *out = xcalloc(strlen(text) / 4 + 1, 3);
-	char *at = out;
-	unsigned bits = 0, n = 0, padding = 0;
-	int digit;
+	size_t len = 0;
+	cleanup_free char *out = kube_base64_decode(text, &len);
 
-	for (; *text; text++) {
-		if (*text == '\r' || *text == '\n')
-			continue;
-		digit = *text == '=' ? 0 : base64_digit(*text);
-		if (digit < 0 || (padding > 0 && *text != '='))
-			return NULL;
-		padding += *text == '=';
-		bits = bits << 6 | (unsigned)digit;
-		if (++n % 4)
-			continue;
-		*at++ = (char)(bits >> 16);
-		*at++ = (char)(bits >> 8);
-		*at++ = (char)bits;
-	}
-	if (n % 4 || padding > 2)
-		return NULL;
-	at -= padding;
-	*at = '\0';
-	return memchr(out, '\0', (size_t)(at - out)) ? NULL : take_ptr(out);
+	return out && strlen(out) == len ? take_ptr(out) : NULL;
 }
 
 static bool is_pem(const char *text)

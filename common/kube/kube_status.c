@@ -135,7 +135,7 @@ void kube_error_explain_401(const struct kube_access *access, struct kube_error 
 	cleanup_free char *why = NULL;
 
 	if (access->token_file)
-		why = xasprintf("the token in %s is not accepted: is it expired, or its account "
+		why = xasprintf("the token in %s is not accepted: is it expired, or its account or Node "
 				"deleted? It is read again at each attempt",
 			access->token_file);
 	else if (access->token)

@@ -17,14 +17,15 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/kube/kube_access.h"
+#include "common/kube/kube_expiry.h"
 
-#define TOKEN_MAX_BYTES  (16u << 10) /* a service account's has 1 to 2 KiB */
 #define TOKEN_MAX_AGE_MS 60000
 
 void kube_token_fini(struct kube_token *token)
 {
 	free(token->path);
 	kube_secret_free(token->value);
+	kube_secret_free(token->successor);
 	*token = (struct kube_token){0};
 }
 
@@ -35,8 +36,7 @@ static bool is_same_file(const struct kube_token *token, const struct stat *st)
 	       token->mtime.tv_nsec == st->st_mtim.tv_nsec;
 }
 
-/* What goes into a header field as it stands: printable, without spaces. */
-static int check_text(const char *text, struct err *err)
+int kube_token_check(const char *text, struct err *err)
 {
 	if (!*text)
 		return err_set(err, ERR_UNAVAILABLE, "is empty");
@@ -52,11 +52,11 @@ static int read_text(int fd, char **ret, struct err *err)
 {
 	size_t len;
 
-	if (kube_secret_read(fd, TOKEN_MAX_BYTES, ret, err) < 0)
+	if (kube_secret_read(fd, KUBE_TOKEN_MAX_BYTES, ret, err) < 0)
 		return -1;
 	for (len = strlen(*ret); len > 0 && strchr(" \t\r\n", (*ret)[len - 1]); len--)
 		(*ret)[len - 1] = '\0';
-	if (check_text(*ret, err) == 0)
+	if (kube_token_check(*ret, err) == 0)
 		return 0;
 	kube_secret_free(take_ptr(*ret));
 	return -1;
@@ -93,10 +93,21 @@ static void replace(struct kube_token *token, char *value)
 		token->generation++;
 		kube_secret_free(token->value);
 		token->value = value;
+		if (token->on_replaced)
+			token->on_replaced(token->ctx);
 	} else {
 		kube_secret_free(value);
 	}
 	token->complained = false;
+}
+
+void kube_token_set_successor(struct kube_token *token, const char *successor)
+{
+	if (str_equal(token->successor, successor))
+		return;
+	token->generation++;
+	kube_secret_free(token->successor);
+	token->successor = xstrdup_opt(successor);
 }
 
 int kube_token_refresh(struct kube_token *token, bool force, struct err *err)

@@ -13,7 +13,10 @@
 struct kube_token {
 	char *path;  /* NULL: value is the token for ever */
 	char *value; /* NULL: there is none, or it was not read yet */
-	/* Another one each time that the value changes: a call remembers which it was sent
+	char *successor; /* is sent instead of value; NULL: there is none */
+	void (*on_replaced)(void *ctx); /* value was read and is new; may be NULL */
+	void *ctx;
+	/* Another one each time that the value or its successor changes: a call remembers which it was sent
 	 * with. */
 	unsigned generation;
 	/* private */
@@ -29,4 +32,8 @@ struct kube_token {
  * it has changed, at least once a minute, or always with force. With an old value at hand a
  * file that cannot be read is no failure, but logged. Errors: ERR_UNAVAILABLE. */
 int kube_token_refresh(struct kube_token *token, bool force, struct err *err);
+/* Copies a token that was obtained with value. NULL: value is sent again. */
+void kube_token_set_successor(struct kube_token *token, const char *successor);
+/* Whether the text can go into a header field as it stands. Errors: ERR_UNAVAILABLE. */
+int kube_token_check(const char *text, struct err *err);
 void kube_token_fini(struct kube_token *token); /* wiped */

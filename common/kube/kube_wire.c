@@ -254,7 +254,8 @@ static void set_headers(CURL *easy, struct kube_transfer *t)
 		add_header(&t->headers, "Expect", "");
 	}
 	if (token->value) {
-		cleanup_free char *bearer = xasprintf("Bearer %s", token->value);
+		cleanup_free char *bearer =
+			xasprintf("Bearer %s", token->successor ? token->successor : token->value);
 
 		add_header(&t->headers, "Authorization", bearer);
 		explicit_bzero(bearer, strlen(bearer));

@@ -42,6 +42,16 @@ spec:
             description: Running pods keep their devices, but no new pod with a claim starts on this node.
             runbook: Run "statctl status" on the node. It shows the server's answer. After 401, renew the token or restart netclaim's pod; after 403, apply k8s/rbac.yaml.
 
+        - alert: NetclaimCredentialExpires
+          expr: netclaim_credential_expiry_timestamp_seconds - time() < 7 * 24 * 3600 and on (instance) netclaim_credential_renewing == 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The credential of netclaim on {{ $labels.instance }} expires within a week
+            description: Its token or client certificate is not being renewed. After its end, no new pod with a claim starts on this node.
+            runbook: Run "statctl status" on the node. Its notes have the time and the cause. Apply k8s/token-renewal.yaml, or install a new credential.
+
         - alert: NetclaimNodeFieldsHidden
           expr: netclaim_config_fields_hidden > 0
           for: 5m

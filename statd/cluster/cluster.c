@@ -94,6 +94,8 @@ static void failed(struct cluster *c, const char *what, const struct kube_error 
 {
 	cleanup_free char *message = xasprintf("cannot read %s; retrying", what);
 
+	if (c->stopped) /* cluster_close() ends the call, and c->kube is gone */
+		return;
 	kube_log_retry(c->kube, error, message);
 	wait_for(c, "%s: %s", what, error->err.message);
 	retry_in(c, kube_backoff_ms(c->attempts++, error->retry_after_ms));
@@ -307,6 +309,8 @@ void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,
 		c->owner->failed(c->ctx);
 		return;
 	}
+	if (!c->access.in_cluster)
+		token_renewal_open(&c->renewal, loop, c->kube, c->options->token_dir);
 	config_object_init(&c->object, c->kube, c->options->node_name, c->state_fd, &object_owner, c);
 	wait_for(c, "the API server %s", c->access.description);
 	ask_version(c);
@@ -320,6 +324,7 @@ void cluster_stop(struct cluster *c)
 	config_status_close(&c->status);
 	range_overlap_close(&c->overlap);
 	api_health_close(&c->health);
+	token_renewal_close(&c->renewal);
 }
 
 void cluster_close(struct cluster *c)

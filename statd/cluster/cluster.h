@@ -13,6 +13,7 @@
 #include "statd/cluster/config_object.h"
 #include "statd/cluster/config_status.h"
 #include "statd/cluster/range_overlap.h"
+#include "statd/cluster/token_renewal.h"
 #include "statd/config/config.h"
 #include "statd/config/options.h"
 
@@ -56,6 +57,7 @@ struct cluster {
 	struct config_status status;
 	struct range_overlap overlap;
 	struct api_health health; /* open once the Node was read */
+	struct token_renewal renewal; /* open with a kubeconfig */
 	char *waits_for; /* for people; NULL: nothing yet */
 	bool is_complete, is_connected;
 };

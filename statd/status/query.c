@@ -12,6 +12,7 @@
 
 #include "common/record/json_member.h"
 #include "common/wire/process.h"
+#include "statd/cluster/credential.h"
 #include "statd/status/judge_networks.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/allocations/rows.h"
@@ -358,6 +359,7 @@ static void add_own_notes(const struct statd *s, struct strlist *notes)
 {
 	const size_t due = status_queue_count(&s->status);
 
+	credential_add_note(&s->cluster, notes);
 	if (due > 0 && s->status.trouble)
 		strlist_printf(notes, "the status of %zu claim%s is not written yet: %s", due, plural(due), s->status.trouble);
 	if (s->publisher.flaws.no_shares && has_shared_form(&s->tables))

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/metrics/metric_text.h"
+#include "statd/cluster/credential.h"
 #include "statd/node/node.h"
 #include "statd/status/scrape_traffic.h"
 #include "statd/status/traffic.h"
@@ -49,6 +50,22 @@ static void put_api_server(const struct scraping *to)
 
 	if (c->kube)
 		put(to, NULL, c->node_uid && !c->health.failure);
+}
+
+static void put_credential_expiry(const struct scraping *to)
+{
+	struct credential credential;
+
+	if (credential_get(&to->s->cluster, &credential))
+		put(to, NULL, (double)credential.expires_s);
+}
+
+static void put_credential_renews(const struct scraping *to)
+{
+	struct credential credential;
+
+	if (credential_get(&to->s->cluster, &credential))
+		put(to, NULL, credential.renews);
 }
 
 static void put_fields_hidden(const struct scraping *to)
@@ -300,6 +317,12 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_api_server_usable", METRIC_GAUGE, {0},
 			 "Whether the API server accepts statd's requests. It becomes 0 about 15 seconds after they began to fail. Absent without a cluster."},
 			.put = put_api_server},
+		{{"netclaim_credential_expiry_timestamp_seconds", METRIC_GAUGE, {0},
+			 "When the token or client certificate of statd's kubeconfig expires, in seconds since 1970. Absent if it states no end, and for the token of a pod."},
+			.put = put_credential_expiry},
+		{{"netclaim_credential_renewing", METRIC_GAUGE, {0},
+			 "Whether statd renews that credential. It is 0 if the last attempt failed, and for all but a token that is bound to a Node."},
+			.put = put_credential_renews},
 		{{"netclaim_config_fields_hidden", METRIC_GAUGE, {0},
 			 "Whether the API server hides fields of the node's configuration."},
 			.put = put_fields_hidden},

@@ -7,6 +7,7 @@ import urllib.request
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
+from cluster_netclaim import ACCOUNT
 from controlplane import free_port
 from monitoring_files import ALERTS, TARGETS
 from played_nodes import REFUSED
@@ -53,6 +54,8 @@ def test_all_that_is_used_is_exported(real_node, played, world):
 
         samples.extend(played.wait(look))
 
+    # as on a node with the package: a pod's token has no metrics
+    node.token_file.write_text(node.cluster.service_account_token(*ACCOUNT, node=node.node))
     other = played.join("other")
     options = f"--metrics-address=127.0.0.1:{port}", "--metrics-traffic"
     start(node, played, world, LAN, statd=options)

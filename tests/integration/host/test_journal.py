@@ -40,8 +40,9 @@ def test_healthy_boot_logs_no_warning(host):
     host.configure(FIXED, DHCP | {"name": "dyn"})
     host.add_service("web")
     host.add_service("cam", "dyn")
-    host.sh("""mkdir /etc/systemd/system/netclaim-statd.service.d; cd $_
-        printf '[Service]\\nExecStartPre=sh -c "until [ -e /run/go ]; do sleep 0.1; done"\\n' >late.conf""")
+    late = host.path("/etc/systemd/system/netclaim-statd.service.d/late.conf")
+    late.parent.mkdir()
+    late.write_text("[Service]\nExecStartPre=sh -c 'until [ -e /run/go ]; do sleep 0.1; done'\n")
     host.shut_down()
     host.boot()
 

@@ -35,6 +35,8 @@ HEALTHY = {
     f'netclaim_operation_duration_seconds_bucket{{{AT},operation="prepare",le="+Inf"}}': "0+10x90",
     f'netclaim_allocation_problems{{{AT},manager="dummy",pool="net"}}': "0x90",
     f"netclaim_bad_records{{{AT}}}": "0x90",
+    f"netclaim_credential_expiry_timestamp_seconds{{{AT}}}": "3600+60x90",  # the server allows one hour
+    f"netclaim_credential_renewing{{{AT}}}": "1x20 0x5 1x65",
     f"netclaim_slices_current{{{AT}}}": "1x90",
     f"netclaim_claim_statuses_due{{{AT}}}": "3 0x90",
     of_network("nodes", "selected"): "3x90",
@@ -49,6 +51,8 @@ TROUBLE = {
     "NetclaimDown": ({f"up{{{AT}}}": "0x90"}, 4, 6, {}),
     "NetclaimNotReady": ({f"netclaim_ready{{{AT}}}": "0x90"}, 4, 6, {}),
     "NetclaimNoAPIServer": ({f"netclaim_api_server_usable{{{AT}}}": "0x90", f"netclaim_ready{{{AT}}}": "1x90"}, 4, 6, {}),
+    "NetclaimCredentialExpires": ({f"netclaim_credential_expiry_timestamp_seconds{{{AT}}}": f"{7 * 86400 + 1800}x90",
+                                   f"netclaim_credential_renewing{{{AT}}}": "0x90"}, 44, 47, {}),
     "NetclaimNodeFieldsHidden": ({f"netclaim_config_fields_hidden{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimDaemonMissing": ({f'netclaim_daemon_connected{{{AT},daemon="netnsd"}}': "0x90"}, 4, 6,
                               {"daemon": "netnsd"}),
