@@ -142,10 +142,10 @@ struct statd {
 	size_t n_jobs;      /* goals that are queued or run, and other work; a stop waits for them */
 	bool ready;         /* both tables are initialised, and the fronts are notified */
 	bool stopping;
+	bool is_restart; /* an earlier statd has left its sockets, which a boot removes */
 	const struct statd_life *life;
 
 	/* restoring */
-	bool is_restart; /* an earlier statd has left its sockets, which a boot removes */
 	struct retry restore_retry;
 	struct strlist from_status; /* claims that are not recorded yet */
 	struct strmap unprepared; /* UID -> namespace/name: allocated to a pod, not prepared */
