@@ -263,7 +263,7 @@ def test_a_configuration_file_is_enough(started):
 
         (etc / "systemd/system/shop.service").write_text(
             "[Unit]\nBindsTo=netclaim@%N:fast-net.service\nAfter=netclaim@%N:fast-net.service\n[Service]\nType=oneshot\n"
-            "NetworkNamespacePath=/run/netns/%N:fast-net\nExecStart=/usr/sbin/ip link show dummy0\n")
+            "NetworkNamespacePath=/run/netns/%N:fast-net\nExecStart=/bin/sh -c 'ip link | grep dummy'\n")
         started.run("systemctl", "start", "shop")
         assert "netclaim-run/shop" in started.run("statctl", "allocations")
         started.run("systemctl", "stop", "netclaim@shop:fast-net")
