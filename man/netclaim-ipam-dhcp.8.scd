@@ -78,7 +78,8 @@ further time twice as long, up to 80 seconds.
 The routes, routing rules, filters, _hostAccess_, the claim's status and the files of the containers follow the new address. The pod gets
 the Event _AddressChanged_ with both addresses, and statd logs the same text.
 
-A pod whose network no longer has DHCP gets only its earlier address.
+A pod whose network no longer has DHCP gets only its earlier address. A command of *netclaim-run*(1) keeps the DNS servers of its
+first lease until it starts again.
 
 ## Guests
 
