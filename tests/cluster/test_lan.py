@@ -4,6 +4,7 @@
 import pytest
 
 from cluster_netclaim import ClusterNetclaim
+from dhcpd import Dhcpd
 from operator_netclaim import CONFIGS, OperatorNetclaim
 from procs import wait_for
 from world import HOST, LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK
@@ -96,6 +97,9 @@ def prepare_web(operator, cluster, procs, rundir, world):
         node.start_statd("--prepare-wait", "30")
         node.start_netnsd(via=world.node.inside())
         node.start_macvlan(via=world.node.inside())
+        if network.get("dhcp"):
+            node.start_netnsd_dhcp(via=world.node.inside())
+            node.start_ipam_dhcp()
         node.wait_published("lan-0")
         node.wait_peer("netnsd", "connected", 30)
         node.template("lan", "lan")
@@ -128,6 +132,29 @@ def test_network_of_a_cluster(operator, cluster, prepare_web):
     node.wait_published()
     node.hook.call("claim.unprepare", node.ref(claim), timeout=60)
     assert node.rows() == []
+
+
+def test_each_new_lease_gets_an_event_with_both_addresses(prepare_web, world, rundir):
+    server = Dhcpd(rundir, world.peer, LAN)
+    world.callback(server.stop)
+
+    def reserve(address):
+        server.stop()
+        options = "--dhcp-authoritative", "--dhcp-option=58,3", "--dhcp-option=59,60"
+        server.start(*options, f"--dhcp-host=web,{address}", addresses="192.0.2.100,192.0.2.150")
+
+    def wait_change(old, new):
+        reserve(new)
+        text = f"from {old}/24 to {new}/24"
+        wait_for(lambda: text in str(node.events("AddressChanged")), 20, text)
+        wait_for(lambda: node.entries(claim)[0]["networkData"].get("ips") == [f"{new}/24"], 10, new)
+
+    reserve("192.0.2.60")
+    node, claim = prepare_web({"name": "lan", "count": 1, "parent": UPLINK, "dhcp": True})
+    sandbox = {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "web"}
+    node.hook.call("pod.attach", sandbox, [world.pod().fd], timeout=30)
+    wait_change("192.0.2.60", "192.0.2.61")
+    wait_change("192.0.2.61", "192.0.2.62")
 
 
 def test_each_impairment_and_its_end_gets_an_event(prepare_web, world):
