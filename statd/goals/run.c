@@ -269,6 +269,17 @@ static void start_failed(struct run *run, const struct err *err)
 	statd_job_end(run->s);
 }
 
+/* To netclaim-run, ERR_INVALID is a mistake in the claim itself. What a later step refuses may
+ * depend on the node, such as an MTU above that of the parent. */
+static void step_failed(struct run *run, const struct err *err)
+{
+	struct err passing = *err;
+
+	if (passing.kind == ERR_INVALID)
+		passing.kind = ERR_INTERNAL;
+	start_failed(run, &passing);
+}
+
 /* The command may have ended during a step, or statd may be stopping: the next statd continues. */
 static bool is_over(struct run *run)
 {
@@ -324,7 +335,7 @@ static void on_attached(
 	struct run *run = ctx;
 
 	if (err) {
-		start_failed(run, err);
+		step_failed(run, err);
 		return;
 	}
 	if (is_over(run))
@@ -372,7 +383,7 @@ static void on_prepared(void *ctx, const struct err *err, const void *result, in
 	struct run *run = ctx;
 
 	if (err) {
-		start_failed(run, err);
+		step_failed(run, err);
 		return;
 	}
 	if (is_over(run))
