@@ -386,6 +386,27 @@ _netclaim@NAME:NETWORK_
 
 Services that join the same instance share its interfaces and addresses.
 
+An instance waits without a limit for statd, a parent, a carrier, a free device or an address, and
+shows the cause as its status. It fails for good if its claim is invalid or names an unknown network.
+After any other failure, and if it is killed, it starts again after five seconds. The units that
+need it by _BindsTo=_ or _Requires=_, directly or through others, then start with it if they were
+running or about to start. *systemctl stop* of such a unit, or of the instance, prevents that.
+
+Once an instance is ready, _/run/netclaim/resolv/INSTANCE_ is a _resolv.conf_ for its namespace, see
+*Routes and DNS* in *netclaim-run*(1). These units work with the instances:
+
+_netclaim.owner@SERVICE.service_
+	If _SERVICE.service_ wants this unit, its instances stop when it ends. They restart when it
+	restarts, also by _Restart=_. An instance that another running unit needs is left alone.
+
+_netclaim.boot.service_
+	Runs during a boot. If an instance has waited for four to eight seconds, it cancels the start
+	jobs of the instance and of the units that need it, so that the boot continues. Those units
+	start when the instance is ready. A unit that is only ordered after them does not wait.
+
+_netclaim.waiting@UNIT.target_
+	Is active while _UNIT_ has no start job, and is to start when its instance is ready.
+
 # UPDATES
 
 Running pods keep their devices while the daemons are replaced. Three seconds before
