@@ -30,6 +30,7 @@
 
 #include "common/base/log.h"
 #include "statd/claims/claim.h"
+#include "statd/claims/claim_bond.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/allocations/addresses.h"
@@ -349,6 +350,25 @@ static bool can_probe_in_pod(const struct goal *g, const struct allocation *a)
 	       !config_is_member(row->config);
 }
 
+/* The rows and filters of a bond's other members have its addresses, too. */
+static void update_other_members(struct goal *g, const struct allocation *a)
+{
+	FOR_EACH_ALLOCATION (other, g) {
+		struct alloc_row row;
+
+		if (other == a || other->aim != AIM_KEEP ||
+			!bond_is_same(
+				allocation_row(g, a)->config, allocation_row(g, other)->config))
+			continue;
+		allocation_take(g, other, &row);
+		strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
+		if (row.filter)
+			row.filter->rules.v = 0;
+		(void)allocation_put(g, other, &row);
+		a->claim->chores |= DUE(STEP_UPDATE);
+	}
+}
+
 /* In a pod the link is up already, and gets the address as an update. */
 void dhcp_use_lease(struct goal *g, struct allocation *a)
 {
@@ -370,6 +390,7 @@ void dhcp_use_lease(struct goal *g, struct allocation *a)
 	if (a->aim == AIM_KEEP) {
 		lease_set_found(g, &row);
 		inspection_start(g->s, a->key, &row);
+		update_other_members(g, a);
 		a->due |= DUE(STEP_RENEW);
 	}
 	lease_set_withheld(&row, false);

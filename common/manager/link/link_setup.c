@@ -344,6 +344,7 @@ static int update_lease(const struct link_setup *s, const struct link_info *link
 	struct link_address a;
 
 	if (!has_changed(s, CHANGE_LEASE) || !s->config->learnt || !s->config->learnt->lease ||
+		config_interface(s->config)->addresses.n == 0 || /* a member, whose bond has the address */
 		(!config_withholds_lease(s->config) && link_is_bridged(s->pod, link)))
 		return 0;
 	address_of(&(struct address_option){.address = s->config->learnt->lease}, &a);

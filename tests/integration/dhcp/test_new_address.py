@@ -6,6 +6,9 @@ import shutil
 
 import pytest
 
+import netclaim as nc
+import workloads
+from dhcpd import Dhcpd
 from lan_node import (
     LanNode,
     addresses_of,
@@ -16,8 +19,21 @@ from lan_node import (
     routing_of,
     way,
 )
+from node_builder import Use
 from procs import wait_for
-from world import HOST, LAN, NODE, OUTSIDE, ROUTER, UPLINK, configure, reaches, source_seen
+from world import (
+    HOST,
+    LAN,
+    NODE,
+    OUTSIDE,
+    PEER,
+    ROUTER,
+    UPLINK,
+    WIRE,
+    configure,
+    reaches,
+    source_seen,
+)
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 second_tier = pytest.mark.second_tier("leases stay true")
@@ -90,6 +106,35 @@ def test_pod_follows_a_new_reservation(node, server, world):
         use.pod.ip(f"address add {old}/32 dev net1")
         assert not source_seen(use.pod, world.peer, ROUTER[0], source=old, seconds=0.5)
     wait_for(lambda: not server.given(), 5, "the release")
+
+
+@second_tier
+@pytest.mark.in_vm
+def test_ipvlan_follows_a_new_reservation(node, server, world):
+    node.start_networks(DHCP | {"type": "ipvlan"})
+    with pod_named(node, "sensor") as use:
+        reserve(server, RESERVED)
+        wait_address(node, use, RESERVED)
+        assert source_seen(world.peer, use.pod, RESERVED)
+
+
+@second_tier
+@pytest.mark.in_vm
+def test_bond_follows_the_server(adapter_node, world, rundir):
+    node = adapter_node
+    workloads.load_module("bonding", "max_bonds=0")
+    functions = [node.simulation.add("ice", f"port{n}", 1).functions[0] for n in (0, 1)]
+    server = Dhcpd(rundir, world.peer, WIRE).start(*OPTIONS)
+    world.callback(server.stop)
+    network = DHCP | {"type": "sriov", "parent": "port*", "antiSpoofing": True}
+    node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
+    node.start_daemons("netnsd", "dmgr-sriov", "netnsd-dhcp", "ipam-dhcp")
+    with Use(node, [f.device for f in functions], {"bond": {"mode": "active-backup"}}) as use:
+        restart(server, addresses="10.8.0.200,10.8.0.200")
+        wait_address(node, use, "10.8.0.200")
+        assert reaches(use.pod, PEER[0])
+        wait_for(lambda: not any(row.get("Change") for row in node.rows()), 10, node.rows)
+        assert all(e["networkData"]["ips"] == ["10.8.0.200/24"] for e in use.claim.status)
 
 
 def renumber(server, world):
