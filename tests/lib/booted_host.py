@@ -73,8 +73,8 @@ def service_recipe(name, network="lan", page=PAGE):
     script = re.split(r"(?m)^systemctl (?:start|enable)", script)[0]
     script = re.sub(r"\blan\b", network, re.sub(r"\bweb\b", name, script))
     if "[Install]" in script:
-        return f"{script}systemctl enable {name}\n"
-    return f"{script}systemctl add-wants multi-user.target {name}\n"
+        return f"{script}systemctl --no-reload enable {name}\n"
+    return f"{script}systemctl --no-reload add-wants multi-user.target {name}\n"
 
 
 class Lan:
@@ -245,7 +245,7 @@ class Host:
 
     def add_service(self, name="web", network="lan", page=PAGE):
         """Writes and enables it as the page says, and does not start it."""
-        self.sh(service_recipe(name, network, page))
+        self.sh(service_recipe(name, network, page) + "systemctl daemon-reload")
 
     def start(self, *names):
         """Without waiting, as a boot does."""
