@@ -18,6 +18,7 @@ WITH_POLICIES = next(version for version in suites.servers.versions() if ".36." 
 OF_ANNOTATION = "test_multus_annotation or test_annotation_in_any_order"
 CONNECTIONS = "test_connections.py"
 ON_DEBIAN_13 = "-m", "debian_13 and not first_test"
+BOOTS = "test_booted_debian.py"
 WITH_BUILDAH, WITH_DOCKER = "test_containerfile", "test_docker_build"
 PROGRAMS = "integration/programs"
 NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
@@ -173,13 +174,18 @@ PARTS = {
     ),
     "builds": Part(
         "make install, image, deploy and publish",
-        [builds("builds", "-m", "not debian_13")],
+        [builds("builds", "-m", "not debian_13", "-k", f"not {BOOTS}")],
         ("kubernetes", "clients"),
     ),
     "debian-13": Part(
         "the README's commands on a fresh Debian 13",
         [builds("debian-13", *ON_DEBIAN_13, "-k", f"not {WITH_BUILDAH} and not {WITH_DOCKER}")],
         ("containerd", "kubernetes", "clients"),
+    ),
+    "boots": Part(
+        "services on Debian 12 and 13 through boots and an update, also on a real kernel",
+        [builds("boots", "-k", BOOTS)],
+        ("releases", "vm"),
     ),
     "containerfile": Part(
         "the Containerfile with buildah, for amd64 and arm64",
