@@ -145,8 +145,8 @@ systemd-resolved first. *netclaim-run* reads 256 lines of each file, of up to 20
 
 	*--wait* then has no effect. *netclaim-run* asks again at least every five seconds, and prints the
 	cause whenever it changes. Under systemd the cause is also the unit's status, and appears in the journal of
-	the service that has the name of *--name*. A mistake that cannot pass, such as an invalid claim or an
-	unknown network, ends the wait with exit status 78. _netclaim@.service_ uses this option.
+	the service that has the name of *--name*. An invalid claim or an unknown network ends the wait with exit
+	status 78. A setting that the network, the device or the kernel refuses ends it with 125. _netclaim@.service_ uses this option.
 
 *--runtime-dir*=_DIR_
 	The directory of statd's sockets. The default is _/run/netclaim_.

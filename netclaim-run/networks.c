@@ -71,7 +71,9 @@ void networks_explain(
 				networks->v[i], names.len ? names.data : "none");
 		else if (pool->why_empty)
 			(void)err_set(err, ERR_NOT_FOUND, "network %s has no device: %s",
-				pool->name, pool->why_empty);
+				pool->name,
+				pool->why_unavailable ? pool->why_unavailable
+						      : pool->why_empty);
 		if (!pool || pool->why_empty)
 			return;
 	}

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "netclaim-run/resolver.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #define HOST_FILE "/etc/resolv.conf"
@@ -11,12 +10,6 @@
 /* Where local resolvers list the servers that they ask. */
 static const char *const upstream_files[] = {
 	"/run/systemd/resolve/resolv.conf", "/run/NetworkManager/no-stub-resolv.conf"};
-
-struct resolver_file {
-	struct strlist servers; /* that another namespace can reach */
-	struct strlist settings;
-	bool has_local_server;
-};
 
 static bool has_keyword(const char *line, const char *keyword)
 {
@@ -47,15 +40,12 @@ static void read_line(const char *line, struct resolver_file *to)
 		strlist_add(&to->servers, server);
 }
 
-static struct resolver_file read_resolver_file(const char *path)
+struct resolver_file resolver_file_read(FILE *stream)
 {
 	struct resolver_file file = {0};
-	FILE *stream = fopen(path, "re");
 	bool is_continued = false;
 	char line[MAX_LINE];
 
-	if (!stream)
-		return file;
 	for (int n = 0; n < MAX_LINES && fgets(line, sizeof(line), stream); n++) {
 		const bool is_ended = strchr(line, '\n') || feof(stream);
 
@@ -64,11 +54,22 @@ static struct resolver_file read_resolver_file(const char *path)
 			read_line(line, &file);
 		is_continued = !is_ended;
 	}
-	(void)fclose(stream);
 	return file;
 }
 
-static void resolver_file_fini(struct resolver_file *file)
+static struct resolver_file read_resolver_file(const char *path)
+{
+	FILE *stream = fopen(path, "re");
+	struct resolver_file file = {0};
+
+	if (stream) {
+		file = resolver_file_read(stream);
+		(void)fclose(stream);
+	}
+	return file;
+}
+
+void resolver_file_fini(struct resolver_file *file)
 {
 	strlist_fini(&file->servers);
 	strlist_fini(&file->settings);

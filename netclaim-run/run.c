@@ -4,7 +4,8 @@
  *	                                   ▲               │
  *	                                   └── statd was restarted
  *
- * With --keep-waiting, run.start is repeated after every error but ERR_INVALID.
+ * With --keep-waiting, run.start is repeated after every error but a mistake in the claim
+ * (ERR_INVALID) and a setting that the node refuses (ERR_INTERNAL).
  */
 #include "netclaim-run/run.h"
 
@@ -113,7 +114,7 @@ static void on_retry(uv_timer_t *timer);
 
 static void fail_or_wait(struct runner *r)
 {
-	if (!r->options->keeps_waiting || r->last.kind == ERR_INVALID) {
+	if (!r->options->keeps_waiting || r->last.kind == ERR_INVALID || r->last.kind == ERR_INTERNAL) {
 		r->ending = true;
 		fail(r, &r->last);
 		return;

@@ -25,6 +25,19 @@ ExecStart=/usr/bin/sleep infinity
 """
 
 
+@pytest.fixture(params=["here", pytest.param("trixie", marks=second_tier)])
+def host(request):
+    """This machine's system after `make install`, and Debian 13 with the package."""
+    if request.param != "here":
+        with debian_hosts.booted(request.param) as made:
+            yield made
+        return
+    with booted_host.Host() as made:
+        made.install_files()
+        made.boot()
+        yield made
+
+
 def add_unit(host, name, text):
     host.path(f"/etc/systemd/system/{name}.service").write_text(text)
     host.sh(f"systemctl add-wants multi-user.target {name}")
@@ -92,9 +105,10 @@ def test_service_waits_for_one_cause_after_another(host):
     host.boot(uplink=False)
     wait_shown(host, "web", "statd is not running")
     host.sh("systemctl unmask netclaim-statd; systemctl start netclaim-statd")
-    wait_shown(host, "web", "uplink")
+    wait_shown(host, "web", "parent uplink")
     host.add_uplink()
-    wait_shown(host, "web", "no DHCP server")
+    wait_shown(host, "web", "DHCP server")
+    wait_shown(host, HOLDER, "no DHCP server")
     host.lan.serve()
     assert host.wait_address(timeout=60)
 
@@ -148,10 +162,52 @@ def test_holder_is_killed_while_it_waits(host):
     assert host.wait_address(timeout=30) == ADDRESS
 
 
+@second_tier
+def test_service_restarts_while_statd_is_away(host):
+    host.configure(RANGE)
+    host.add_service()
+    host.sh("systemctl start web")
+    before = host.wait_address()
+    host.sh("systemctl mask --now netclaim-statd; systemctl restart --no-block web")
+    wait_shown(host, HOLDER, "statd is not running")
+    host.sh("systemctl unmask netclaim-statd; systemctl start netclaim-statd")
+    assert host.wait_address(timeout=40) == before
+
+
+@second_tier
+def test_service_starts_when_the_parent_allows_its_mtu(host):
+    host.configure(FIXED | {"mtu": 9000})
+    host.add_service()
+    host.sh("if systemctl start web; then exit 1; fi")
+    wait_shown(host, HOLDER, "9000")
+    host.sh("ip link set uplink mtu 9000")
+    assert host.wait_address() == ADDRESS
+
+
+@second_tier
+def test_shutdown_while_a_service_waits(host):
+    host.write_configuration(FIXED)
+    host.add_service()
+    host.cut_power()
+    host.boot(carrier=False)
+    wait_for(lambda: is_running(host), 60, "the end of the boot")
+    host.shut_down()
+
+
 def test_mistakes_fail(host):
     host.configure(RANGE)
     host.sh("mkdir /etc/netclaim/run; echo 'spec: {devises: {}}' >/etc/netclaim/run/bad.yaml")
-    for name, instance, cause in ("one", "bad", "bad.yaml"), ("two", "two:lna", 'no network "lna"'):
+    claim = {
+        "spec": {"devices": {"requests": [{"name": "a", "exactly": {"deviceClassName": "x"}}]}}
+    }
+    host.path("/etc/netclaim/run/odd.yaml").write_text(
+        json.dumps(claim | {"kind": "ResourceClaim"})
+    )
+    for name, instance, cause in (
+        ("one", "bad", "bad.yaml"),
+        ("two", "two:lna", 'no network "lna"'),
+        ("three", "odd", 'no network "x"'),
+    ):
         add_released_service(host, name, instance)
         host.sh(f"if systemctl start {name}; then exit 1; fi")
         wait_state(host, f"netclaim@{instance}", "failed")
@@ -241,9 +297,13 @@ def test_other_subnets_and_names_beside_a_stub_resolver(host, network, upstream)
     host.sh("systemctl start web")
     user = "setpriv --reuid=65534"
     command = f"getent hosts nas && ping -c 1 {CLIENT}"
-    host.sh(f"netclaim-run --network lan -- sh -c '{user} {command}'")
+    host.sh(f"""systemd-run --unit=command -p Type=notify netclaim-run --network lan -- \
+        sh -c 'touch /run/begun; sleep infinity'""")
+    wait_for(host.path("/run/begun").exists, 10, "the command")
 
     use_stub_resolver(host, upstream)
+    child = f"$(pgrep -P {host.node.show('command', 'MainPID')})"
+    host.sh(f"nsenter -t {child} -m -n sh -c '{user} {command}'")
     host.sh(f"nsenter -t {host.node.show('web', 'MainPID')} -m -n sh -c '{user} {command}'")
     assert "127.0.0.53" in host.sh("cat /etc/resolv.conf")
 
@@ -258,6 +318,14 @@ def test_configured_default_route_wins(host):
     host.configure(FIXED, other | {"parameters": none})
     assert "net1" not in host.sh(f"{run} ip route show default")
     host.sh(f"{run} ping -c 1 {CLIENT}")
+
+
+@second_tier
+def test_statd_starts_in_systemd_nspawn(host):
+    """There the file exists that systemd creates for a unit with its own root directory."""
+    host.sh("mkdir -p /run/host; cp /etc/os-release /run/host/os-release")
+    host.configure(FIXED)
+    host.sh(f"netclaim-run --wait=5 --network lan -- ping -c 1 {ROUTER}")
 
 
 # --- the package ---------------------------------------------------------------------------------
