@@ -208,7 +208,7 @@ def test_refused_lease(node):
         assert cause(node) is None
         server.stop()
         server.leases.write_text("")
-        server.start("--dhcp-authoritative", addresses="192.0.2.30,192.0.2.40")
+        server.start("--dhcp-authoritative", addresses="192.0.2.0,static")  # it offers nothing
         wait_for(lambda: not addresses_of(use.pod), 10, "the refusal")
         assert "refuses the address" in cause(node)
 
