@@ -235,6 +235,7 @@ def test_interface_ends_and_restarts_with_its_service(host):
     host.sh("systemctl start netclaim@lan")  # for a container
     wait_idle(host)
     assert host.lan.answers("192.168.1.54")
+    assert "unset environment variable" not in host.node.journal()
 
 
 @second_tier
