@@ -286,8 +286,10 @@ def use_stub_resolver(host, upstream):
     "network, upstream",
     [
         pytest.param(DHCP, "192.168.1.99", id="lease"),
-        pytest.param(RANGE, ROUTER, id="host"),
-        pytest.param(RANGE | {"dnsServers": [OUTSIDE]}, "192.168.1.99", id="network"),
+        pytest.param(RANGE, ROUTER, id="host", marks=second_tier),
+        pytest.param(
+            RANGE | {"dnsServers": [OUTSIDE]}, "192.168.1.99", id="network", marks=second_tier
+        ),
     ],
 )
 def test_other_subnets_and_names_beside_a_stub_resolver(host, network, upstream):
