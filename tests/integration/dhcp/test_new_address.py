@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A running pod that has lost its lease takes the address that the server offers."""
 
+import contextlib
 import re
 import shutil
 
@@ -277,18 +278,19 @@ def test_daemon_is_killed_during_the_change(node, server, world, name, call, ste
         first, routing = first_address(use), routing_of(use.pod)
         for n in range(1, 40):
             old, new = first_address(use), f"192.0.2.{200 + n}"
-            process, log = node.running(name), ""
+            process = node.running(name)
             tracer = kill_at(node, name, call, n * step)
             reserve(server, new)
             change = f"from {old}/24 to {new}/24"
             wait_for(lambda: not process.running() or change in node.statd.log, 30, node.rows)  # noqa: B023
-            tracer.kill()
             was_killed = not process.running()
-            if was_killed:
-                process.expected = True
-                log = node.statd.log
-                node.restart(name)
-                use.attach()
+            for ending in process, tracer:  # the tracer may kill, and end, at any moment
+                with contextlib.suppress(ProcessLookupError):
+                    ending.kill()
+                ending.wait_exit()
+            log = node.statd.log
+            node.restart(name)
+            use.attach()
             wait_address(node, use, new, 30)
             wait_for(lambda: change in log + node.statd.log, 10, change)  # noqa: B023
             wanted = sorted(re.sub(rf"{re.escape(first)}\b", new, line) for line in routing)
