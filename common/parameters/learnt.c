@@ -41,6 +41,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(
 		NULL, REC_IP(struct learnt, lease, "lease", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			      check_ip_prefix, "address from a DHCP server")),
+	PARAMETER_PART(NULL,
+		REC_STR(struct learnt, former_lease, "formerLease", REC_OPTIONAL, 0,
+			check_ip_prefix, "that the pod had before, while its address changes")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, client_mac, "clientMAC", REC_OPTIONAL, 0,
 				     check_mac, "by which the DHCP server knows the client")),
 	PARAMETER_PART(NULL, REC_STR(struct learnt, host_name, "hostName", REC_OPTIONAL, 0,

@@ -215,6 +215,7 @@ struct learnt {
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	struct rec_ip *lease; /* the address from a DHCP server */
+	char *former_lease; /* the address that the pod had before, until the change is reported */
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
 	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */

@@ -297,8 +297,6 @@ FIELDS_OF(alloc_row_fields){
 		"why it could not be freed"),
 	REC_STR(struct alloc_row, leased, "LeasedIP", REC_OPTIONAL, 0, check_ip_prefix,
 		"its address from a DHCP server"),
-	REC_STR(struct alloc_row, former_lease, "FormerLeasedIP", REC_OPTIONAL, 0, check_ip_prefix,
-		"the address that its pod had before, while that changes"),
 	REC_BOOL(struct alloc_row, is_bridged, "Bridged", REC_OPTIONAL, "its link is a port of a bridge in the pod"),
 	REC_BOOL(struct alloc_row, is_lease_new, "LeaseIsNew", REC_OPTIONAL, "no pod has used that address yet"),
 	REC_SUB(struct alloc_row, link, "Link", REC_OPTIONAL, struct link_place, &rec_link_place,

@@ -271,7 +271,8 @@ struct alloc_row {
 	struct rec_bool
 		is_of_limit; /* the scheduler made the claim for an extended resource; it ends with its pod */
 	struct rec_bool has_left; /* it has been in a sandbox of pod_uid that has ended since */
-	struct rec_int left_ms;   /* wall clock: then */
+	struct rec_bool is_bridged; /* as in struct device_attach_result */
+	struct rec_int left_ms;     /* wall clock: when it has left */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
 	char *note;                /* what its manager had to say when it was attached */
 	struct rec_int generation; /* of the claim as it was prepared */
@@ -287,11 +288,9 @@ struct alloc_row {
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
-	char *former_lease; /* the address that the pod had before `leased`, until the change is reported */
-	struct rec_bool is_bridged; /* as in struct device_attach_result */
-	struct link_place *link;    /* of the device's own link in the sandbox; NULL: none */
-	struct row_filter *filter;  /* NULL: it has none */
-	struct file_numbers files;  /* statd/allocations/given_files.h */
+	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
+	struct row_filter *filter; /* NULL: it has none */
+	struct file_numbers files; /* statd/allocations/given_files.h */
 	/* for statd/plan/claim_follow.h */
 	struct address_result *
 		offer; /* routes and gateways from its plugin or DHCP server; NULL: it has neither */

@@ -461,12 +461,6 @@ void new_lease_postpone(struct goal *g, struct allocation *a, const struct err *
 	lease_set_lacking(g, a, err->message);
 }
 
-/* The address that the pod's containers know. */
-static const char *known_address(const struct alloc_row *row)
-{
-	return row->former_lease ? row->former_lease : row->leased;
-}
-
 /* What a running pod may not be given. It can write its server's answers itself, so it gets no next hop of the node that it
  * did not have before. */
 static struct ip_set addresses_of_node(const struct statd *s, const struct alloc_row *row)
@@ -475,8 +469,8 @@ static struct ip_set addresses_of_node(const struct statd *s, const struct alloc
 	struct ip own = {0};
 
 	taken_add_node(&s->address_turns.taken, &set);
-	if (taken_is_next_hop(&s->address_turns.taken, known_address(row)) &&
-		ip_parse(known_address(row), &own))
+	if (taken_is_next_hop(&s->address_turns.taken, lease_known_address(row)) &&
+		ip_parse(lease_known_address(row), &own))
 		ip_set_remove(&set, &(struct ip_set){&(struct ip_span){own, own}, 1});
 	return set;
 }
@@ -497,7 +491,7 @@ static int check_new_lease(const struct statd *s, const struct alloc_row *row,
 			rival ? rival->device_name : "");
 		return 1;
 	}
-	if (!str_equal(address, known_address(row)) &&
+	if (!str_equal(address, lease_known_address(row)) &&
 		limits_check_row(&s->config.spec.pools, row, err) < 0)
 		return err_wrap(err, "the DHCP server has given %s", address);
 	return 0;
@@ -511,8 +505,8 @@ static int store_new_lease(struct goal *g, struct allocation *a,
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	if (!row.former_lease)
-		row.former_lease = xstrdup(row.leased);
+	if (!learnt_of(row.config)->former_lease)
+		config_learnt(row.config)->former_lease = xstrdup(row.leased);
 	if (learn_lease(g, &row, lease, err) < 0) {
 		rec_fini(&rec_alloc_row, &row);
 		return -1;

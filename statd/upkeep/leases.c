@@ -38,6 +38,13 @@ bool lease_is_over(const struct alloc_row *row)
 	return config_withholds_lease(row->config) && end.set && end.v == 0;
 }
 
+const char *lease_known_address(const struct alloc_row *row)
+{
+	const char *former = learnt_of(row->config)->former_lease;
+
+	return former ? former : row->leased;
+}
+
 /* --- withholding the address -------------------------------------------------------------- */
 
 void lease_set_withheld(struct alloc_row *row, bool is_withheld)
@@ -79,7 +86,7 @@ static char *describe_lack(const struct alloc_row *row, const char *why)
 			"%s. The pod's guest still uses %s, and netclaim cannot change that: restart the virtual machine, unless the server leases the address again",
 			why, row->leased);
 	return xasprintf("%s. The pod has lost %s, and has no other lease yet", why,
-		row->former_lease ? row->former_lease : row->leased);
+		lease_known_address(row));
 }
 
 static void end_lease(
@@ -171,23 +178,24 @@ bool lease_report_change(struct goal *g, struct allocation *a)
 	cleanup_free char *note = NULL;
 	struct alloc_row row;
 
-	if (!now->former_lease || config_withholds_lease(now->config) ||
+	if (!learnt_of(now->config)->former_lease || config_withholds_lease(now->config) ||
 		!strlist_has(&now->addresses, now->leased))
 		return false;
 	allocation_take(g, a, &row);
-	if (!str_equal(row.former_lease, row.leased)) {
+	if (!str_equal(lease_known_address(&row), row.leased)) {
 		note = xasprintf(
 			"the DHCP server has changed the address of %s in %s from %s to %s",
 			row.pod_if_name,
 			row_is_of_command(g->s, &row) && row.pod_claim_name ? row.pod_claim_name
 			: row.pod_name                                      ? row.pod_name
 									    : row.claim_name,
-			row.former_lease, row.leased);
+			lease_known_address(&row), row.leased);
 		LOG(WARN, FIELDS(F("claim", row.claim_uid), F("pod", row.pod_uid)), "%s", note);
 		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
 			EVENT_ADDRESS_CHANGED, note);
 	}
-	free(take_ptr(row.former_lease));
+	free(take_ptr(row.config->learnt->former_lease));
+	allocation_changes_status(a, STATUS_DELAY_MS);
 	(void)allocation_put(g, a, &row);
 	return note != NULL;
 }

@@ -41,6 +41,8 @@ void lease_drop_news(struct goal *g, struct allocation *a);
 bool lease_is_over(const struct alloc_row *row);
 /* Whether the running pod takes the next address that a server grants. A guest would not notice the change. */
 bool lease_is_sought(const struct statd *s, const struct alloc_row *row);
+/* The address that the pod's containers know: the former one until the pod has a new one. */
+const char *lease_known_address(const struct alloc_row *row);
 /* Gives the row the problem that its pod has no address, for this reason. */
 void lease_set_lacking(struct goal *g, struct allocation *a, const char *why);
 /* For the copy of a row whose sought lease has passed the checks. */
