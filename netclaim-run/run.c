@@ -120,6 +120,7 @@ static void fail_or_wait(struct runner *r)
 		return;
 	}
 	wait_report(&r->report, r->last.message);
+	r->request->is_waiting = (struct rec_bool){true, true};
 	r->pause_ms = MIN(r->pause_ms + LOOK_MS, MOST_WAIT_MS);
 	(void)uv_timer_start(&r->retry, on_retry, r->pause_ms, 0);
 }

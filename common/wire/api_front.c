@@ -188,7 +188,9 @@ RECORD(rec_run_start, struct run_start, "run", NULL, "a command that needs devic
 	REC_RECS(struct run_start, claims, "claims", REC_REQUIRED, RUN_MAX_CLAIMS,
 		struct run_claim, &rec_run_claim, "in the order in which devices are chosen"),
 	REC_BOOL(struct run_start, is_transient, "transient", REC_OPTIONAL,
-		"the command is no service, so its addresses are forgotten first"));
+		"the command is no service, so its addresses are forgotten first"),
+	REC_BOOL(struct run_start, is_waiting, "waiting", REC_OPTIONAL,
+		"the command was refused before, and reports each new cause itself"));
 
 RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 	REC_STR(struct run_end, uid, "uid", REC_OPTIONAL, MAX_RUN_UID, check_dns_label,

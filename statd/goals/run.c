@@ -39,6 +39,7 @@ struct run {
 	size_t at; /* claim that is being prepared or unprepared */
 	bool busy, ending;
 	bool is_transient;  /* it is no service */
+	bool is_waiting;    /* it was refused before, and reports the cause itself */
 	bool is_running;    /* the command, with the devices of an earlier statd */
 	struct retry retry; /* gives the devices back */
 };
@@ -259,8 +260,10 @@ static void start_failed(struct run *run, const struct err *err)
 		keep(run, err);
 		return;
 	}
-	LOG(WARN, FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
-		"a command does not get its devices");
+	if (!run->is_waiting)
+		LOG(WARN,
+			FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
+			"a command does not get its devices");
 	if (run->call)
 		rpc_reply_err(take_ptr(run->call), err);
 	run->ending = true;
@@ -505,6 +508,7 @@ void run_start(
 	run->call = call;
 	str_replace(&run->name, request->name); /* an adopted run had none */
 	run->is_transient = request->is_transient.v;
+	run->is_waiting = request->is_waiting.v;
 	close_fd(&run->netns_fd);
 	run->netns_fd = take_fd(netns_fd);
 	rec_fini(api_method_info(API_RUN_START)->result, &run->result);

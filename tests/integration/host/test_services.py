@@ -94,6 +94,8 @@ def test_services_wait_for_the_carrier_and_the_boot_does_not(host):
     wait_state(host, "proxy", "active")
     assert state(host, "unwanted") == "inactive"
     assert "Dependency failed" not in host.node.journal()
+    warnings = host.sh("journalctl -b -p warning -u netclaim-statd").splitlines()
+    assert sum("does not get its devices" in line and "web" in line for line in warnings) == 1
 
 
 @second_tier
