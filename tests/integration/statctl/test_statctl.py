@@ -1210,7 +1210,9 @@ def test_methods(statctl):
     assert methods["netns.socket"] == {
         "from": "statd", "to": "netnsd", "deadlineMs": 1500, "requestFds": 1, "resultFds": 1,
         "what": "opens a socket in the received network namespace and returns it",
-        "params": {"protocol": "route, generic or RDMA netlink, or packets for DHCP", "ifName": "interface in the namespace; only for dhcp"}, "result": {}}
+        "params": {"protocol": "route, generic or RDMA netlink, or packets for DHCP", "ifName": "interface in the namespace; only for dhcp",
+                   "ifIndex": "of that interface, which may have another name by now",
+                   "frames": "the socket has whole Ethernet frames, also those for a guest behind the interface"}, "result": {}}
     assert methods["front.state"]["result"] is None
 
 
