@@ -39,6 +39,14 @@ def test_twenty_boots(suite):
             services.reboot(boot)
 
 
+def test_healthy_boot_of_debian_13_logs_no_warning():
+    """Its systemd warns of more than that of Debian 12."""
+    with debian_hosts.booted("trixie", VERSION) as host:
+        FiveServices(host, page_of(VERSION)).reboot(Boot())
+        warnings = host.sh("journalctl --sync; journalctl -p warning -o with-unit").splitlines()
+        assert [line for line in warnings if "netclaim" in line] == []
+
+
 @pytest.mark.skipif(platform.machine() != "x86_64", reason="the VM is an amd64 machine")
 def test_boots_of_a_real_kernel():
     with debian_hosts.booted("trixie", VERSION, VmHost) as host:
