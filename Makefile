@@ -348,7 +348,7 @@ demo-cluster:
 # --- installation --------------------------------------------------------------------------------
 
 SERVICES := $(notdir $(wildcard systemd/*.service))
-TARGETS := $(notdir $(wildcard systemd/*.target))
+OTHER_UNITS := $(notdir $(wildcard systemd/*.target systemd/*.path))
 UNIT_SCRIPTS := $(notdir $(wildcard systemd/*.sh))
 
 MAN_FILES := $(foreach m,$(MANS),$(DESTDIR)$(mandir)/man$(subst .,,$(suffix $(m)))/$(m))
@@ -371,7 +371,7 @@ install: all mans
 	install -m 644 completions/statctl $(DESTDIR)$(completionsdir)
 	install -m 644 completions/_statctl $(DESTDIR)$(zshcompletionsdir)
 	install -m 644 completions/statctl.fish $(DESTDIR)$(fishcompletionsdir)
-	install -m 644 $(TARGETS:%=systemd/%) $(SERVICES:%=systemd/%) $(DESTDIR)$(unitdir)
+	install -m 644 $(OTHER_UNITS:%=systemd/%) $(SERVICES:%=systemd/%) $(DESTDIR)$(unitdir)
 	install -m 644 systemd/netclaim-.service.d/10-common.conf $(DESTDIR)$(unitdir)/netclaim-.service.d
 	install -D -m 644 systemd/sysusers.conf $(DESTDIR)$(sysusersdir)/netclaim.conf
 	install -D -m 644 systemd/tmpfiles.conf $(DESTDIR)$(tmpfilesdir)/netclaim.conf
@@ -387,7 +387,7 @@ install: all mans
 uninstall:
 	rm -f $(DAEMONS:%=$(DESTDIR)$(libexecdir)/%) $(DESTDIR)$(bindir)/statctl $(DESTDIR)$(bindir)/netclaim-run
 	rm -f $(DESTDIR)$(completionsdir)/statctl $(DESTDIR)$(zshcompletionsdir)/_statctl $(DESTDIR)$(fishcompletionsdir)/statctl.fish
-	rm -f $(addprefix $(DESTDIR)$(unitdir)/,$(TARGETS) $(SERVICES)) $(UNIT_SCRIPTS:%=$(DESTDIR)$(libexecdir)/%)
+	rm -f $(addprefix $(DESTDIR)$(unitdir)/,$(OTHER_UNITS) $(SERVICES)) $(UNIT_SCRIPTS:%=$(DESTDIR)$(libexecdir)/%)
 	rm -f $(DESTDIR)$(unitdir)/netclaim-.service.d/10-common.conf
 	rm -f $(DESTDIR)$(sysusersdir)/netclaim.conf $(DESTDIR)$(tmpfilesdir)/netclaim.conf
 	-rmdir $(DESTDIR)$(libexecdir) $(DESTDIR)$(unitdir)/netclaim-.service.d

@@ -91,7 +91,8 @@ the first of these that exist:
 - the servers in the host's _/etc/resolv.conf_ that are not on a loopback address;
 - the servers that systemd-resolved or NetworkManager asks.
 
-They are chosen when the command starts. With *--netns* _NAME_, _/etc/netns/NAME/resolv.conf_ takes
+They are chosen when the command starts; only the file of a _netclaim@_ unit follows later changes of
+the host's servers. With *--netns* _NAME_, _/etc/netns/NAME/resolv.conf_ takes
 precedence. If the host's _/etc/resolv.conf_ is no symbolic link and a program replaces it, the
 command sees the host's file from then on. With libnss-resolve, the command asks the host's
 systemd-resolved first. *netclaim-run* reads 256 lines of each file, of up to 2046 bytes.

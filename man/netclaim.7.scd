@@ -391,18 +391,23 @@ shows the cause as its status. It fails for good if its claim is invalid or name
 After any other failure, and if it is killed, it starts again after five seconds. The units that
 need it by _BindsTo=_ or _Requires=_, directly or through others, then start with it if they were
 running or about to start. *systemctl stop* of such a unit, or of the instance, prevents that.
+An instance that starts again keeps its namespace if a process, such as a container, is still in it.
 
 Once an instance is ready, _/run/netclaim/resolv/INSTANCE_ is a _resolv.conf_ for its namespace, see
 *Routes and DNS* in *netclaim-run*(1). These units work with the instances:
 
 _netclaim.owner@SERVICE.service_
 	If _SERVICE.service_ wants this unit, its instances stop when it ends. They restart when it
-	restarts, also by _Restart=_. An instance that another running unit needs is left alone.
+	restarts, also by _Restart=_. An instance is left alone if another running unit needs it, or if a
+	process is still in its namespace.
 
 _netclaim.boot.service_
 	Runs during a boot. If an instance has waited for four to eight seconds, it cancels the start
 	jobs of the instance and of the units that need it, so that the boot continues. Those units
 	start when the instance is ready. A unit that is only ordered after them does not wait.
+
+_netclaim.resolvers.path_
+	Rewrites each instance's _resolv.conf_ when the host's DNS servers change.
 
 _netclaim.waiting@UNIT.target_
 	Is active while _UNIT_ has no start job, and is to start when its instance is ready.

@@ -45,7 +45,7 @@ struct runner {
 	struct wait_report report;
 	uint64_t pause_ms; /* before the last try */
 	uint64_t asked_ms; /* loop time of the last try */
-	bool was_slow;     /* the last answer, which then names what the next try waits for too */
+	bool was_slow;     /* the last try took long; its error stays on show during the next one */
 	bool is_asking, is_explaining, has_devices, ending;
 	int status;
 };
@@ -298,7 +298,7 @@ static void on_patience(uv_timer_t *timer)
 	fail(r, &r->last);
 }
 
-/* Reports the causes that come without an answer. */
+/* Reports the wait while statd is not running, or has not answered yet. */
 static void on_look(uv_timer_t *timer)
 {
 	struct runner *r = timer->data;
@@ -310,7 +310,7 @@ static void on_look(uv_timer_t *timer)
 		wait_report(&r->report,
 			failure ? failure : "statd is not running ('systemctl status netclaim-statd')");
 	} else if (r->is_asking && is_slow(r) && !r->was_slow) {
-		wait_report(&r->report, "statd prepares the devices, and may wait for a DHCP server or an IPv6 router");
+		wait_report(&r->report, "statd is preparing the devices, and may be waiting for a DHCP server or an IPv6 router");
 	}
 }
 

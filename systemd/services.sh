@@ -9,7 +9,7 @@
 set -uf
 
 RESOLVERS=/run/netclaim/resolv
-BOOT_GRACE_S=4 # a holder delays the boot by one to two times as much
+BOOT_LOOK_S=4 # a holder that waits at two looks in a row is taken out of the boot
 
 show() {
 	systemctl show --value --property="$1" -- "$2"
@@ -27,7 +27,7 @@ is_to_start() {
 	return 1
 }
 
-# The units that cannot run without this one, each after those that need it in turn.
+# The units that need this one, directly or through others. The most indirect ones come first.
 dependents() (
 	for unit in $(show BoundBy,RequiredBy "$1"); do
 		case " $* " in *" $unit "*) continue ;; esac # dependencies may form a cycle
@@ -43,6 +43,15 @@ holders_of() {
 instance_of() {
 	set -- "${1#*@}"
 	printf '%s\n' "${1%.service}"
+}
+
+# Whether a process, such as a container, is in the holder's network namespace.
+is_inhabited() {
+	[ -n "$(ip netns pids "$(instance_of "$1")" 2>/dev/null)" ]
+}
+
+delete_namespace() {
+	ip netns delete "$(instance_of "$1")" 2>/dev/null
 }
 
 # --- parked services -----------------------------------------------------------------------------
@@ -99,10 +108,34 @@ print_resolver() {
 write_resolver() (
 	umask 022
 	mkdir -p "$RESOLVERS"
-	print_resolver "$1" >"$RESOLVERS/$(instance_of "$1")"
+	print_resolver "$1" >"$RESOLVERS/$(instance_of "$1")" # in place, since services have mounted it
 )
 
+host_resolvers() {
+	cat /etc/resolv.conf /run/systemd/resolve/resolv.conf /run/NetworkManager/no-stub-resolv.conf 2>/dev/null
+}
+
+# systemd does not report a change that happens while this runs.
+update_resolvers() {
+	written=none
+	while seen=$(host_resolvers); [ "$seen" != "$written" ]; do
+		written=$seen
+		for holder in $(systemctl list-units --plain --no-legend --state=running,start-post 'netclaim@*' | cut -d ' ' -f 1); do
+			write_resolver "$holder"
+		done
+	done
+}
+
 # --- the commands of the units -------------------------------------------------------------------
+
+# A container cannot change its namespace, so it gets its interfaces back in the one that it has.
+holder_begins() {
+	if ! is_inhabited "$1"; then
+		delete_namespace "$1"
+		ip netns add "$(instance_of "$1")" || exit
+	fi
+	ip -n "$(instance_of "$1")" link set lo up || exit
+}
 
 holder_ready() {
 	write_resolver "$1"
@@ -111,10 +144,11 @@ holder_ready() {
 
 # A holder that nobody has stopped is restarted, unless its claim has a mistake.
 holder_ended() {
-	rm -f "$RESOLVERS/$(instance_of "$1")"
+	returns=yes
 	case "$(job_of "$1") $SERVICE_RESULT ${EXIT_STATUS-}" in
 	*restart*) ;;
 	*stop* | *exec-condition* | *" 78")
+		returns=
 		for unit in $(dependents "$1"); do
 			unpark "$unit"
 		done
@@ -126,6 +160,10 @@ holder_ended() {
 		done
 		;;
 	esac
+	[ "$SERVICE_RESULT" != exec-condition ] || return 0 # the namespace of this name is another's
+	[ -z "$returns" ] || ! is_inhabited "$1" || return 0
+	rm -f "$RESOLVERS/$(instance_of "$1")"
+	delete_namespace "$1"
 }
 
 # A holder of an earlier release, which has run since before the update, has written no resolver.
@@ -150,13 +188,18 @@ has_other_user() {
 service_ended() {
 	show Wants,Requires,BindsTo "$1" | grep -qFw "netclaim.owner@$1" || return 0
 	for holder in $(holders_of "$1"); do
-		# in this order: a holder that has died parks its services before it leaves this state
+		# A holder that has died parks its services while it is deactivating, so ask for that first.
 		[ "$(show ActiveState "$holder")" != deactivating ] || continue
 		! is_parked "$1" || continue
 		! has_other_user "$holder" "$1" || continue
-		# systemd refuses the stop if the service is to start again
-		systemctl stop --no-block --job-mode=fail "$holder" 2>/dev/null ||
+		! is_inhabited "$holder" || continue
+		# In this job mode, systemd does not stop or restart the service along with its holder.
+		if is_to_start "$1"; then
 			systemctl try-restart --no-block --job-mode=ignore-requirements "$holder"
+			continue
+		fi
+		systemctl stop --no-block --job-mode=ignore-requirements "$holder"
+		! is_to_start "$1" || systemctl start --no-block "$holder" # it was started meanwhile
 	done
 }
 
@@ -165,7 +208,7 @@ cancel_start() {
 	case $job in *start*) systemctl cancel "${job%% *}" ;; esac
 }
 
-# Without its job the holder goes on waiting, and no target waits for it.
+# Cancels the start jobs that hold up the boot. The holder's process keeps waiting for the network.
 leave_boot() {
 	parked=
 	for unit in $(dependents "$1"); do
@@ -194,15 +237,17 @@ watch_boot() {
 			case $earlier in *" $holder "*) leave_boot "$holder" ;; esac
 		done
 		earlier=$now
-		sleep $BOOT_GRACE_S
+		sleep $BOOT_LOOK_S
 	done
 }
 
 case ${1-} in
+holder-begins) holder_begins "$2" ;;
 holder-ready) holder_ready "$2" ;;
 holder-ended) holder_ended "$2" ;;
 service-begins) service_begins "$2" ;;
 service-ended) service_ended "$2" ;;
+update-resolvers) update_resolvers ;;
 watch-boot) watch_boot ;;
 *)
 	echo "$0 is run by netclaim's units: see netclaim(7)" >&2

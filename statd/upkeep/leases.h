@@ -10,14 +10,15 @@
  *	a new sandbox, as after a boot  withheld while the attach asks for a lease, which may have another address
  *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
  *
- * A running pod gets its new lease by these steps. ipam-dhcp asks between two settles, so that no goal waits for a server:
+ * A running pod gets its new lease by these steps. ipam-dhcp asks the server while no goal runs, so that none has to wait.
+ * ASK is the node's probe for a conflict, and ASK_ALONE that of the pod's link:
  *
  *	the loss ─▶ UPDATE ─▶ SURVEY ─▶ RENEW: seek                         the link is without an address
  *	a grant  ─▶ SURVEY ─▶ RENEW: the lease ─▶ ASK ─▶ ASK_ALONE          the row has the new one, withheld
  *	                                          ├─▶ RENEW: decline
  *	                                          └─▶ UPDATE ─▶ RENEW: keep   the link has it
  *
- * The lease counts as over until the last line, so a statd that is killed before it checks the address again.
+ * The lease counts as over until the last line, so after an earlier kill the next statd repeats the checks.
  */
 
 #include "statd/state_machine/goal.h"
@@ -39,7 +40,8 @@ void lease_drop_news(struct goal *g, struct allocation *a);
 
 /* Whether the address is withheld because a server has refused it, or its lease has expired. */
 bool lease_is_over(const struct alloc_row *row);
-/* Whether the running pod takes the next address that a server grants. A guest would not notice the change. */
+/* Whether the running pod takes the next address that a server grants. Not if a virtual machine in the pod
+ * has the address, because that would keep the old one. */
 bool lease_is_sought(const struct statd *s, const struct alloc_row *row);
 /* The address that the pod's containers know: the former one until the pod has a new one. */
 const char *lease_known_address(const struct alloc_row *row);

@@ -216,6 +216,44 @@ def test_mistakes_fail(host):
         wait_shown(host, f"netclaim@{instance}", cause)
 
 
+def test_stop_ends_the_wait(host):
+    host.configure(FIXED)
+    host.add_service()
+    host.lan.set_carrier(False)
+    host.sh("systemctl start --no-block web")
+    wait_shown(host, HOLDER, "carrier")
+    host.sh("systemctl stop web; systemctl start --no-block web")
+    wait_state(host, "netclaim.owner@web", "active")
+    wait_shown(host, HOLDER, "carrier")
+    assert "web.service" in host.sh("systemctl list-jobs")
+    host.sh("systemctl stop web")
+    wait_state(host, HOLDER, "inactive")
+    wait_idle(host)
+
+
+def test_container_keeps_its_network(host):
+    """Any process in the namespace is what a container is to the unit."""
+    holder = "netclaim@lan"
+    host.configure(FIXED)
+    owner = "[Unit]\nWants=netclaim.owner@%N.service\n"
+    add_unit(host, "web", RELEASED_RECIPE.format("lan") + owner)
+    host.sh(f"""systemctl enable --now {holder}
+        systemd-run --unit=box -p Type=exec -p NetworkNamespacePath=/run/netns/lan sleep infinity""")
+    ping = f"nsenter -t {host.node.show('box', 'MainPID')} -n ping -c 1 {ROUTER}"
+
+    host.sh("systemctl disable netclaim@lan; systemctl start web; systemctl stop web")
+    wait_state(host, "netclaim.owner@web", "inactive")
+    wait_idle(host)
+    host.sh(ping)
+
+    pid = host.node.show(holder, "MainPID")
+    host.sh(f"kill -KILL {pid}")
+    wait_for(lambda: host.node.show(holder, "MainPID") not in (pid, "0"), 30, "the restart")
+    wait_state(host, holder, "active")
+    host.sh(f"{ping}; systemctl restart {holder}; {ping}; systemctl stop {holder}")
+    assert host.sh("ip netns") == "" and not host.lan.answers(ADDRESS)
+
+
 def test_interface_ends_and_restarts_with_its_service(host):
     host.configure(FIXED)
     host.add_service()
@@ -311,6 +349,25 @@ def test_other_subnets_and_names_beside_a_stub_resolver(host, network, upstream)
     host.sh(f"nsenter -t {child} -m -n sh -c '{user} {command}'")
     host.sh(f"nsenter -t {host.node.show('web', 'MainPID')} -m -n sh -c '{user} {command}'")
     assert "127.0.0.53" in host.sh("cat /etc/resolv.conf")
+
+
+@pytest.mark.parametrize("has_stub", [True, pytest.param(False, marks=second_tier)])
+def test_service_gets_the_servers_that_the_host_learns_later(host, has_stub):
+    host.lan.serve(*NAMES)
+    if has_stub:
+        use_stub_resolver(host, "127.0.0.1")
+    else:
+        host.sh("rm -f /etc/resolv.conf; touch /etc/resolv.conf")
+    host.configure(RANGE)
+    host.add_service()
+    host.sh("systemctl start web")
+    ask = f"nsenter -t {host.node.show('web', 'MainPID')} -m -n getent hosts nas.example"
+    assert host.sh(ask, check=False) == ""
+    if has_stub:
+        use_stub_resolver(host, ROUTER)
+    else:
+        host.sh(f"echo nameserver {ROUTER} >/etc/resolv.conf")
+    wait_for(lambda: ROUTER in host.sh(ask, check=False), 10, "the name's address")
 
 
 @second_tier
