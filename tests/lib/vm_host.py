@@ -55,7 +55,7 @@ def encoded(data):
 
 
 class VmHost(Host):
-    SECONDS_TO_ANSWER = 60
+    SECONDS_TO_ANSWER = 120  # on a busy machine, the emulated one takes four minutes to boot
 
     def __init__(self, system):
         output_of(ROOT / "tests/vm/vmtest.sh")  # fetches QEMU and the kernel
