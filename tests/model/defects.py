@@ -40,14 +40,14 @@ class Defect:
 DEFECTS = (
     Defect("reserved-for-two", "after a restart a claim that is not reserved for exactly one pod is forgotten", (
         ("statd/allocations/restore.c", "if (s->records.complete && s->broken.n == 0) {", "if (false) {"),
-        ("statd/allocations/restore.c", "	if (is_to_be_restored(s, claim.metadata->uid) &&", """
+        ("statd/allocations/restore.c", "	if (is_of_ended_command(s, &claim)) {", """
 	while (claim.status && claim.status->reserved_for.n != 1 &&
 		table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim.metadata->uid)) {
 		cleanup_free char *key = xstrdup(
 			table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim.metadata->uid)->key);
 		(void)table_delete(s->tables.allocations, key);
 	}
-	if (is_to_be_restored(s, claim.metadata->uid) &&"""))),
+	if (is_of_ended_command(s, &claim)) {"""))),
     Defect("out-of-turn", "a claim follows its new pod while its devices still leave the one before", (
         ("statd/state_machine/queue.c", "		g->n_behind += turn->claim->queue != NULL;\n", ""),
         ("statd/state_machine/queue.c", "		assert(claim->queue == turn);\n", ""))),
