@@ -340,7 +340,7 @@ def test_other_subnets_and_names_beside_a_stub_resolver(host, network, upstream)
     host.sh("systemctl start web")
     user = "setpriv --reuid=65534"
     command = f"getent hosts nas && ping -c 1 {CLIENT}"
-    host.sh(f"""systemd-run --unit=command -p Type=notify netclaim-run --network lan -- \
+    host.sh("""systemd-run --unit=command -p Type=notify netclaim-run --network lan -- \
         sh -c 'touch /run/begun; sleep infinity'""")
     wait_for(host.path("/run/begun").exists, 10, "the command")
 
