@@ -82,7 +82,8 @@ devices are not free yet, a service waits for them instead.
 The namespace has no _eth0_, so an interface gets a default route through the gateway of its network
 or lease, as with _interface.defaultRoute: Fallback_. Of several interfaces, the first one is used.
 An interface gets no such route if it has _defaultRoute: None_ or _routes_ in its parameters, or if
-another interface of its claim may have a default route from its configuration or lease.
+another interface of the command may have a default route from its configuration or lease. Of several claims,
+only the last one gets such routes; all *--network* options together are one claim, which comes last.
 
 The command has its own _/etc/resolv.conf_, with the host's search list and options. The servers are
 the first of these that exist:

@@ -141,6 +141,7 @@ struct plan_rules {
 	bool warn_unknown;
 	const char *cluster_id; /* for interface.stableMAC; NULL: it is not known yet */
 	bool is_command;        /* the claim is of netclaim-run */
+	bool is_last_of_command;
 	/* Plans only the parameters, as if the claim had no rows. Such a plan is for comparisons. */
 	bool is_anew;
 	bool is_example; /* the claim is made up, so errors do not name its request and device */

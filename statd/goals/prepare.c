@@ -40,6 +40,7 @@
 #include "statd/allocations/monitor.h"
 #include "statd/goals/prepare_after_boot.h"
 #include "statd/goals/prepare_rows.h"
+#include "statd/goals/run.h"
 #include "statd/steps/steps.h"
 #include "statd/upkeep/settle.h"
 
@@ -266,6 +267,7 @@ static int make_plan(struct prepare *p, struct err *err)
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
 		.cluster_id = cluster_id(&s->cluster),
 		.is_command = rpc_call_is_local(p->goal.call),
+		.is_last_of_command = run_has_as_last_claim(s, p->ref.uid),
 	};
 	int rc;
 

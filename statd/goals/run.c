@@ -99,6 +99,14 @@ static struct run *find_run(const struct statd *s, const char *uid)
 	return NULL;
 }
 
+bool run_has_as_last_claim(const struct statd *s, const char *claim_uid)
+{
+	for (const struct run *run = s->runs; run; run = run->next)
+		if (run->claims.n > 0 && str_equal(run->claims.v[run->claims.n - 1], claim_uid))
+			return true;
+	return false;
+}
+
 static struct run *run_of_conn(const struct statd *s, const struct rpc_conn *conn)
 {
 	for (struct run *run = s->runs; run; run = run->next)

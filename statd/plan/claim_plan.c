@@ -518,11 +518,15 @@ static int check_item(const struct making *m, size_t at, struct err *err)
 }
 
 /* A command has no eth0, so its links get default routes. A link gets none if that could come
- * before one that the configuration gives to another link. */
+ * before one that the configuration gives to another link. Only the last claim can know that. */
 static void plan_default_routes(const struct making *m)
 {
 	const struct plan *plan = m->plan;
 
+	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, plan->pod_uid)
+		if (!str_equal(row->claim_uid, plan->claim->metadata->uid) &&
+			routes_may_have_default(m->rules->address_pools, row->config))
+			return;
 	for (size_t i = 0; i < plan->n_items; i++) {
 		struct plan_item *item = &plan->items[i];
 		bool is_needed = !item->reuse && !config_driver(&item->config) &&
@@ -562,7 +566,7 @@ static int make(struct making *m, struct err *err)
 			return plan_item_error(&plan->items[i], err);
 	if (plan_check_multus(plan, err) < 0 || plan_settle_bonds(plan, m->tables, err) < 0)
 		return -1;
-	if (m->rules->is_command)
+	if (m->rules->is_last_of_command)
 		plan_default_routes(m);
 	return 0;
 }

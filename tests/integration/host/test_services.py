@@ -237,8 +237,8 @@ def test_container_keeps_its_network(host):
     host.configure(FIXED)
     owner = "[Unit]\nWants=netclaim.owner@%N.service\n"
     add_unit(host, "web", RELEASED_RECIPE.format("lan") + owner)
-    host.sh(f"""systemctl enable --now {holder}
-        systemd-run --unit=box -p Type=exec -p NetworkNamespacePath=/run/netns/lan sleep infinity""")
+    host.sh(f"systemctl enable --now {holder}")
+    host.sh("systemd-run -u box -p Type=exec -p NetworkNamespacePath=/run/netns/lan sleep infinity")
     ping = f"nsenter -t {host.node.show('box', 'MainPID')} -n ping -c 1 {ROUTER}"
 
     host.sh("systemctl disable netclaim@lan; systemctl start web; systemctl stop web")
@@ -372,11 +372,19 @@ def test_service_gets_the_servers_that_the_host_learns_later(host, has_stub):
 
 @second_tier
 def test_configured_default_route_wins(host):
-    other = {"name": "other", "address": "192.168.1.60/24", "gateway": "192.168.1.2"}
+    other = {"name": "first", "address": "192.168.1.60/24", "gateway": "192.168.1.2"}
     fallback, none = ({"interface": {"defaultRoute": mode}} for mode in ("Fallback", "None"))
-    run = "netclaim-run --network other --network lan --"
+    run = "netclaim-run --network first --network lan --"
     host.configure(FIXED | {"parameters": fallback}, other)
     assert "via 192.168.1.1 dev net2" in host.sh(f"{run} ip route get {CLIENT}")
+    for name in "first", "lan":
+        request = {"name": "nic", "exactly": {"deviceClassName": name}}
+        claim = {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim"}
+        claim |= {"metadata": {"name": name}, "spec": {"devices": {"requests": [request]}}}
+        host.path(f"/root/{name}.json").write_text(json.dumps(claim))
+    for names in ("first", "lan"), ("lan", "first"):
+        claims = " ".join(f"--claim /root/{name}.json" for name in names)
+        assert "via 192.168.1.1 " in host.sh(f"netclaim-run {claims} -- ip route get {CLIENT}")
     host.configure(FIXED, other | {"parameters": none})
     assert "net1" not in host.sh(f"{run} ip route show default")
     host.sh(f"{run} ping -c 1 {CLIENT}")
