@@ -108,7 +108,11 @@ print_resolver() {
 write_resolver() (
 	umask 022
 	mkdir -p "$RESOLVERS"
-	print_resolver "$1" >"$RESOLVERS/$(instance_of "$1")" # in place, since services have mounted it
+	path=$RESOLVERS/$(instance_of "$1")
+	text=$(print_resolver "$1")
+	# Services have mounted this very file, and must not find it empty meanwhile.
+	printf '%s\n' "$text" 1<>"$path"
+	truncate --size="$(printf '%s\n' "$text" | wc -c)" "$path"
 )
 
 host_resolvers() {
