@@ -320,7 +320,7 @@ static void serve_claim_prepare(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	if (working(ctx, call, API_CLAIM_PREPARE))
-		prepare_start(ctx, call, request);
+		prepare_start(ctx, call, request, false);
 }
 
 static void serve_claim_unprepare(

@@ -40,7 +40,6 @@
 #include "statd/allocations/monitor.h"
 #include "statd/goals/prepare_after_boot.h"
 #include "statd/goals/prepare_rows.h"
-#include "statd/goals/run.h"
 #include "statd/steps/steps.h"
 #include "statd/upkeep/settle.h"
 
@@ -60,6 +59,7 @@ struct prepare {
 	char *waits_for;          /* why the last try failed; NULL: this is the first */
 	char *pod_uid, *pod_name; /* NULL: its claim was not read yet */
 	bool is_behind;           /* it waits for an earlier claim */
+	bool is_last_of_command;
 	/* of an earlier claim that was refused and may be of the same pod; NULL: there is none */
 	char *refused_pod_uid, *refusal;
 	/* of one try */
@@ -267,7 +267,7 @@ static int make_plan(struct prepare *p, struct err *err)
 		.warn_unknown = strcmp(s->options->unknown_parameters, "warn") == 0,
 		.cluster_id = cluster_id(&s->cluster),
 		.is_command = rpc_call_is_local(p->goal.call),
-		.is_last_of_command = run_has_as_last_claim(s, p->ref.uid),
+		.is_last_of_command = p->is_last_of_command,
 	};
 	int rc;
 
@@ -742,7 +742,8 @@ static void drop(struct retry *retry)
 	prepare_free(p);
 }
 
-void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_ref *ref)
+void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_ref *ref,
+	bool is_last_of_command)
 {
 	static const struct goal_type type = {
 		.read = read_claim,
@@ -762,6 +763,7 @@ void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_re
 	p->goal.retry.is_of_a_job = rpc_call_is_local(call);
 	p->ref = (struct claim_ref){
 		xstrdup(ref->namespace), xstrdup(ref->name), xstrdup(ref->uid)};
+	p->is_last_of_command = is_last_of_command;
 	p->since_ms = now_ms();
 	p->alarm.run = on_alarm;
 	retry_in(&s->goals.retries, &p->alarm, REPORT_WAIT_MS);

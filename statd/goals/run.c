@@ -99,14 +99,6 @@ static struct run *find_run(const struct statd *s, const char *uid)
 	return NULL;
 }
 
-bool run_has_as_last_claim(const struct statd *s, const char *claim_uid)
-{
-	for (const struct run *run = s->runs; run; run = run->next)
-		if (run->claims.n > 0 && str_equal(run->claims.v[run->claims.n - 1], claim_uid))
-			return true;
-	return false;
-}
-
 static struct run *run_of_conn(const struct statd *s, const struct rpc_conn *conn)
 {
 	for (struct run *run = s->runs; run; run = run->next)
@@ -414,7 +406,7 @@ static void prepare_next(struct run *run)
 	}
 	claim = claim_at(run, run->at);
 	prepare_start(run->s, rpc_call_local(run->s->loop, API_CLAIM_PREPARE, on_prepared, run),
-		&claim);
+		&claim, run->at + 1 == run->claims.n);
 }
 
 /* Devices of claims whose records cannot be read. */

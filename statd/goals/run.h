@@ -10,7 +10,6 @@ void run_start(
 	struct statd *s, struct rpc_call *call, const struct run_start *request, int *netns_fd);
 void run_end(struct statd *s, struct rpc_call *call, const struct run_end *request);
 void run_disconnected(struct statd *s, const struct rpc_conn *conn);
-bool run_has_as_last_claim(const struct statd *s, const char *claim_uid);
 /* For each change of the allocations table: remembers the new lease of a running command. */
 void run_follow_leases(struct statd *s, const struct table_commit *commit);
 /* After a restart: waits for the commands that have devices, and frees those of the others. */
