@@ -259,8 +259,8 @@ def test_plugin_does_not_take_back(node):
     node.set_pools(node.script(f"""[ $CNI_COMMAND = ADD ] && echo '{{"ips": [{{"address": "192.0.2.7/24"}}]}}' && exit
         [ -e {blocked} ] && echo '{{"code": 11, "msg": "later"}}'; exit 0"""))
     node.start()
-    blocked.touch()
     claim = node.prepare(node.claim("script", "dummy0"))
+    blocked.touch()  # ipam-cni has created the directory by now
     assert node.addresses(claim) == ["192.0.2.7/24"]
     node.unprepare(claim)
     node.ipam.wait_log("are not given back yet; trying again.*plugin script: giving addresses back: later")
