@@ -133,6 +133,15 @@ def test_gateway_outside_the_subnet_of_all_pods_is_reported(node):
         assert "gateway" not in node.notes()
 
 
+@pytest.mark.parametrize(
+    "gateway, addresses", [("fe80::1", ADDRESSES), (PEER[1], ADDRESSES[:1])], ids=["link", "family"]
+)
+def test_gateway_that_needs_no_subnet_of_the_pod_is_not_reported(node, gateway, addresses):
+    node.start_networks(BARE | {"gateway": gateway})
+    with with_ips(node, addresses):
+        assert "no pod uses" not in node.notes()
+
+
 def test_gateway_of_a_route_is_not_taken_for_the_router(node):
     ipam = {"type": "static", "routes": [{"dst": "10.9.0.0/24", "gw": PEER[0]}]}
     (network,) = Converted(
