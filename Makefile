@@ -183,7 +183,7 @@ PARTS_common/manager := checks link routing origin inventory node
 PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep state_machine allocations node cluster store example plan claims addresses slices tables config metrics
-PARTS_statctl := commands summary proving planning diagnosis check convert prediction relay output connection
+PARTS_statctl := commands summary proving planning diagnosis check convert multus relay output connection
 PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "common/record/json_member.h"
-#include "statctl/prediction/assign.h"
+#include "statctl/multus/assign.h"
 
 static const char *const level_names[] = {
 	[FINDING_NOTE] = "note",

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The command `multus`: where its objects come from. What follows from them is in statctl/prediction/. */
+/* The command `multus`: where its objects come from. What follows from them is in statctl/multus/. */
 
 #include "statctl/commands/commands.h"
-#include "statctl/prediction/findings.h"
-#include "statctl/prediction/grants.h"
+#include "statctl/multus/findings.h"
+#include "statctl/multus/grants.h"
 
 struct multus_sources {
 	enum multus_release release;

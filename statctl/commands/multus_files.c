@@ -12,8 +12,8 @@
 #include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
 #include "statctl/commands/multus.h"
-#include "statctl/prediction/answer.h"
-#include "statctl/prediction/claims.h"
+#include "statctl/multus/answer.h"
+#include "statctl/multus/claims.h"
 
 /* What concerns the command, of each kind. */
 JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL}, {"annotations", NULL});

@@ -13,7 +13,7 @@
 #include "common/base/privileges.h"
 #include "common/record/json_member.h"
 #include "statctl/commands/multus.h"
-#include "statctl/prediction/answer.h"
+#include "statctl/multus/answer.h"
 
 #define GRPC_PREFIX_LEN 5
 #define SERVICE         "http://localhost/v1.PodResourcesLister/"

@@ -9,8 +9,8 @@
 #include "common/kube/kube.h"
 #include "common/record/json_member.h"
 #include "statctl/commands/multus.h"
-#include "statctl/prediction/assign.h"
-#include "statctl/prediction/claims.h"
+#include "statctl/multus/assign.h"
+#include "statctl/multus/claims.h"
 #include "statd/claims/podclaims.h"
 
 #define SLICES "resource.k8s.io/v1"

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "statctl/prediction/answer.h"
-#include "statctl/prediction/delegate.h"
-#include "statctl/prediction/grants.h"
+#include "statctl/multus/answer.h"
+#include "statctl/multus/delegate.h"
+#include "statctl/multus/grants.h"
 #include "common/kube/objects/multus_selection.h"
 #include "tests/fuzz/fuzz.h"
 

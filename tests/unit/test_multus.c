@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "common/base/util.h"
-#include "statctl/prediction/answer.h"
-#include "statctl/prediction/assign.h"
-#include "statctl/prediction/claims.h"
-#include "statctl/prediction/delegate.h"
+#include "statctl/multus/answer.h"
+#include "statctl/multus/assign.h"
+#include "statctl/multus/claims.h"
+#include "statctl/multus/delegate.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
 

@@ -8,8 +8,8 @@
 
 #include <jansson.h>
 
-#include "statctl/prediction/findings.h"
-#include "statctl/prediction/grants.h"
+#include "statctl/multus/findings.h"
+#include "statctl/multus/grants.h"
 
 #define ATTRIBUTE_DEVICE_ID "k8s.cni.cncf.io/deviceID"
 #define ATTRIBUTE_RESOURCE  "k8s.cni.cncf.io/resourceName"

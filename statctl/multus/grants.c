@@ -3,7 +3,7 @@
  * Kubelet's answer and its checkpoint may have several entries for one container and resource, such as one a NUMA node.
  * They are merged and sorted, and the containers stay in their order.
  */
-#include "statctl/prediction/grants.h"
+#include "statctl/multus/grants.h"
 
 #include <string.h>
 

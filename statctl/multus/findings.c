@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statctl/prediction/findings.h"
+#include "statctl/multus/findings.h"
 
 #include <stdarg.h>
 

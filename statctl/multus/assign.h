@@ -8,8 +8,8 @@
  * pod's annotation.
  */
 
-#include "statctl/prediction/findings.h"
-#include "statctl/prediction/grants.h"
+#include "statctl/multus/findings.h"
+#include "statctl/multus/grants.h"
 #include "common/kube/objects/multus_selection.h"
 
 #define NETWORK_RESOURCE "k8s.v1.cni.cncf.io/resourceName"

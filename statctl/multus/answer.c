@@ -3,7 +3,7 @@
  * One table a message says which fields are wanted; all others are passed over. Tables do not refer to themselves, so the
  * depth of the recursion is theirs and not the sender's.
  */
-#include "statctl/prediction/answer.h"
+#include "statctl/multus/answer.h"
 
 #include <pb_decode.h>
 

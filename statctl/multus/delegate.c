@@ -3,7 +3,7 @@
  * The text is cut where a value changes and put together again: a decoder would change the order of members, large
  * numbers and escapes. A configuration is checked as Multus and its CNI library do before they call the plugin.
  */
-#include "statctl/prediction/delegate.h"
+#include "statctl/multus/delegate.h"
 
 #include <jansson.h>
 #include <string.h>

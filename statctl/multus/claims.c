@@ -4,7 +4,7 @@
  * for extended resources. It lists the ResourceSlices whose spec.nodeName is the pod's node, and no others. A device that
  * it does not find there is passed over if it is of an ordinary claim, and an error if it is an extended resource.
  */
-#include "statctl/prediction/claims.h"
+#include "statctl/multus/claims.h"
 
 #include <string.h>
 

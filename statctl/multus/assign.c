@@ -9,14 +9,14 @@
  * Multus does not remove repetitions from its list of devices. A repetition is a problem only if a network gets it, and it
  * never counts as a spare device.
  */
-#include "statctl/prediction/assign.h"
+#include "statctl/multus/assign.h"
 
 #include <string.h>
 
 #include "common/base/util.h"
 #include "common/record/json_member.h"
-#include "statctl/prediction/claims.h"
-#include "statctl/prediction/delegate.h"
+#include "statctl/multus/claims.h"
+#include "statctl/multus/delegate.h"
 
 #define MULTUS_NAMESPACE "kube-system" /* of the default network, unless Multus is configured otherwise */
 
