@@ -27,7 +27,7 @@ struct session *session_new(uv_loop_t *loop, const char *id, const struct sessio
 /* Closes the socket, too. */
 void session_free(struct session *s);
 
-/* Both take a packet socket (netnsd/dhcp_socket.h) that is bound to the device's link, and ownership of *fd; an earlier
+/* Both take a packet socket (netnsd/kernel/dhcp_socket.h) that is bound to the device's link, and ownership of *fd; an earlier
  * socket is closed. Get a new lease, with the earlier address if the server agrees. */
 int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
 /* Keep the lease of this address while a pod uses it. With request->seek, get any lease, or keep the one that was found so. */

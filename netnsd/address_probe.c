@@ -16,7 +16,7 @@
 #include <string.h>
 
 #include "common/wire/api_diagnosis.h"
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 
 #define ND_HOP_LIMIT 255
 

@@ -6,7 +6,7 @@
  * in use, so this needs packet sockets and CAP_NET_RAW.
  */
 
-#include "netnsd/inquiry.h"
+#include "netnsd/kernel/inquiry.h"
 
 /* The context is a struct netns_probe, and the result a struct device_ask_result. It takes PROBE_LISTEN_MS. */
 inquiry_job address_probe;

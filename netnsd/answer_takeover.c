@@ -2,7 +2,7 @@
 #include "netnsd/answer_takeover.h"
 
 #include "common/netdev/netlink/netlink.h"
-#include "netnsd/kernel_query.h"
+#include "netnsd/kernel/kernel_query.h"
 
 /* The sets `tunnelled` of 0.6. The second one is that of IPv6 in a pod with both families. */
 static const char *const tunnelled_sets[] = {"set4", "set8"};

@@ -22,10 +22,10 @@
 #include "common/record/check.h"
 #include "netnsd/address_probe.h"
 #include "netnsd/link_count.h"
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 #include "netnsd/nft.h"
 #include "netnsd/pod_inspect.h"
-#include "netnsd/sysctls.h"
+#include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables.h"
 
 /* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the

@@ -8,7 +8,7 @@
 
 #include "common/base/daemon.h"
 #include "common/wire/statd_client.h"
-#include "netnsd/inquiry.h"
+#include "netnsd/kernel/inquiry.h"
 
 struct netnsd_options {
 	struct daemon_options base;

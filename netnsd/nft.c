@@ -28,7 +28,7 @@
 #include <sys/socket.h>
 
 #include "common/netdev/netlink/netlink.h"
-#include "netnsd/kernel_query.h"
+#include "netnsd/kernel/kernel_query.h"
 
 #define MESSAGE_MAX      32768
 #define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */

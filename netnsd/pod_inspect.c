@@ -8,10 +8,11 @@
 #include <string.h>
 
 #include "common/netdev/netlink/netlink.h"
-#include "netnsd/kernel_query.h"
+#include "netnsd/kernel/kernel_query.h"
 #include "netnsd/nft.h"
 #include "netnsd/ruleset_compare.h"
-#include "netnsd/sysctls.h"
+#include "netnsd/trace.h"
+#include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables.h"
 
 /* --- netclaim's own tables ---------------------------------------------------------------- */

@@ -4,7 +4,7 @@
 /* The work of netns.inspect: compares a pod's sysctls and nftables, and evaluates its rules and sockets for a connection. */
 
 #include "common/wire/api_diagnosis.h"
-#include "netnsd/inquiry.h"
+#include "netnsd/kernel/inquiry.h"
 
 struct pod_inspection {
 	const struct netns_inspect *request;

@@ -4,7 +4,7 @@
 /* Compares netclaim's tables in a pod with those that it would set now. The elements of sets are not compared. */
 
 #include "common/wire/api_diagnosis.h"
-#include "netnsd/ruleset.h"
+#include "netnsd/kernel/ruleset.h"
 
 /* Adds a difference if the pod lacks the table, or has made it dormant. Returns whether the table is in force. */
 bool ruleset_expect_table(

@@ -7,7 +7,7 @@
  * rules, or removes the table if the request asks for nothing.
  */
 
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 
 /* Family inet: which connections are allowed. The request is a struct netns_filter. The links need
  * not exist yet. */

@@ -9,13 +9,7 @@
 
 #include "common/wire/api_diagnosis.h"
 #include "netnsd/example_packet.h"
-#include "netnsd/ruleset.h"
-
-enum truth { TRUTH_NO, TRUTH_MAYBE, TRUTH_YES };
-
-/* Whether the set has the key; with key NULL, whether it has an unknown key. Appends the attribute with a map's value. */
-typedef enum truth set_lookup_fn(
-	void *ctx, const struct ruleset_set *set, const uint8_t *key, struct buf *ret_data);
+#include "netnsd/kernel/ruleset.h"
 
 struct tracer {
 	const struct ruleset *ruleset;

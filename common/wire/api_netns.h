@@ -17,7 +17,7 @@ struct netns_socket {
 	/* of NETNS_DHCP */
 	const char *if_name;
 	struct rec_int ifindex;     /* unset: the link is found by its name */
-	struct rec_bool has_frames; /* netnsd/dhcp_socket.h */
+	struct rec_bool has_frames; /* netnsd/kernel/dhcp_socket.h */
 };
 struct netns_rdma {
 	struct rec_int index; /* of the RDMA device */

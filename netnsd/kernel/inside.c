@@ -18,7 +18,7 @@
  * If it hangs in the kernel it is killed at the deadline and reaped later, because even SIGKILL
  * waits for a lock that the kernel holds.
  */
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -43,7 +43,7 @@
 #include "common/base/util.h"
 #include "common/netdev/netlink/netlink.h"
 #include "common/netdev/adapter/rdma.h"
-#include "netnsd/dhcp_socket.h"
+#include "netnsd/kernel/dhcp_socket.h"
 
 /* --- messages between parent and child ---------------------------------------------------- */
 

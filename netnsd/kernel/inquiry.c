@@ -4,13 +4,13 @@
  * child's answer like that of any peer. The answer is one message: the kind of an error and its text, or ERR_NONE and
  * the result as MessagePack.
  */
-#include "netnsd/inquiry.h"
+#include "netnsd/kernel/inquiry.h"
 
 #include <signal.h>
 #include <sys/socket.h>
 
 #include "common/record/mp.h"
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 
 #define MAX_ANSWER 32768
 

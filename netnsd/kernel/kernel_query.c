@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/kernel_query.h"
+#include "netnsd/kernel/kernel_query.h"
 
 #include <errno.h>
 #include <linux/inet_diag.h>

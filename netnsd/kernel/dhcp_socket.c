@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/dhcp_socket.h"
+#include "netnsd/kernel/dhcp_socket.h"
 
 #include <arpa/inet.h>
 #include <errno.h>

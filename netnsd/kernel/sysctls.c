@@ -5,7 +5,7 @@
  * directory is opened once at startup, and openat2(2) prevents names from a peer from leaving
  * it.
  */
-#include "netnsd/sysctls.h"
+#include "netnsd/kernel/sysctls.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -15,7 +15,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-#include "netnsd/inside.h"
+#include "netnsd/kernel/inside.h"
 
 #define MAX_TICK_MS 10 /* the kernel rounds the times of neighbors to its clock */
 

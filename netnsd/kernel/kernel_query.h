@@ -4,7 +4,7 @@
 /* Reads nftables and sockets from the kernel, for a child in a pod's namespace. Each answer has a limit. */
 
 #include "common/wire/api_diagnosis.h"
-#include "netnsd/trace.h"
+#include "netnsd/kernel/ruleset.h"
 
 /* fd is a socket of NETLINK_NETFILTER. *ret is zeroed. A kernel without nftables has an empty ruleset. */
 int query_ruleset(int fd, struct ruleset *ret, struct err *err);

@@ -88,3 +88,9 @@ const struct nlattr *attr_next(const struct nlattr *nest, const struct nlattr *p
 uint32_t attr_number(const struct nlattr *nest, int type);
 /* "" if it is missing, or is no text. */
 const char *attr_text(const struct nlattr *attr);
+
+enum truth { TRUTH_NO, TRUTH_MAYBE, TRUTH_YES };
+
+/* Whether the set has the key; with key NULL, whether it has an unknown key. Appends the attribute with a map's value. */
+typedef enum truth set_lookup_fn(
+	void *ctx, const struct ruleset_set *set, const uint8_t *key, struct buf *ret_data);

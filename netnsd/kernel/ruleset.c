@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/ruleset.h"
+#include "netnsd/kernel/ruleset.h"
 
 #include <endian.h>
 #include <linux/netfilter/nfnetlink.h>
