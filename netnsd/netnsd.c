@@ -23,10 +23,10 @@
 #include "netnsd/address_probe.h"
 #include "netnsd/link_count.h"
 #include "netnsd/kernel/inside.h"
-#include "netnsd/nft.h"
+#include "netnsd/tables/nft.h"
 #include "netnsd/pod_inspect.h"
 #include "netnsd/kernel/sysctls.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/tables.h"
 
 /* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the
  * second is for a statd that has just restarted. */

@@ -9,11 +9,11 @@
 
 #include "common/netdev/netlink/netlink.h"
 #include "netnsd/kernel/kernel_query.h"
-#include "netnsd/nft.h"
+#include "netnsd/tables/nft.h"
 #include "netnsd/ruleset_compare.h"
 #include "netnsd/trace.h"
 #include "netnsd/kernel/sysctls.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/tables.h"
 
 /* --- netclaim's own tables ---------------------------------------------------------------- */
 

@@ -182,7 +182,7 @@ extern const struct rec_desc rec_row_filter;
 
 /* --- answers of UDP servers --------------------------------------------------------------- */
 
-/* The addresses of a pod from which a UDP server answers only with the help of netnsd/answer_table.c. */
+/* The addresses of a pod from which a UDP server answers only with the help of netnsd/tables/answer_table.c. */
 #define MAX_ANSWER_ADDRESSES                                                                   \
 	48 /* one nftables rule compares them all, and its length is limited */
 struct udp_answers {

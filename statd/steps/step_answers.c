@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The step that has netnsd correct the source of UDP answers in a pod (netnsd/answer_table.c).
+ * The step that has netnsd correct the source of UDP answers in a pod (netnsd/tables/answer_table.c).
  *
  * A manager names the addresses that need this because of its link. The pod has one table for the
  * addresses of all its rows, so the step runs once for a goal, when all links are up.

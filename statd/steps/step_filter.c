@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The steps that set a device's packet filter in its sandbox (netnsd/tables.h).
+ * The steps that set a device's packet filter in its sandbox (netnsd/tables/tables.h).
  *
  *	FILTER ─▶ ATTACH, down ─▶ SYSCTL ─▶ GUARD ─▶ UP ─▶ GUARD ─▶ PROBE ─▶ GUARD
  *

@@ -223,7 +223,7 @@ static bool has_first_route(
 	       nl_route_ask(k->pod, packet, &route, &none) == 0;
 }
 
-/* Whether netnsd/answer_marks.c marks this answer, so that the kernel routes it again. */
+/* Whether netnsd/tables/answer_marks.c marks this answer, so that the kernel routes it again. */
 static bool gets_mark(const struct link_inspection *k, const struct link_info *link,
 	const struct ip_prefix *called, const struct route_question *answer)
 {

@@ -11,7 +11,7 @@
  *
  * So the table only replaces a way through the wrong link. A default route that the pod sets on the link or into a
  * tunnel keeps its effect, and there is one route, with one path MTU, for sockets with and without an address.
- * netnsd/answer_marks.c marks the answers that a tunnel would take.
+ * netnsd/tables/answer_marks.c marks the answers that a tunnel would take.
  *
  * "Another network" is a second claimed link that has a router: its hosts send to this link through that
  * router. If the second link has no router, the pod may be the router of those hosts, and answers them directly.

@@ -3,7 +3,7 @@
 
 /*
  * The direct peers of an address are those to which a socket without an address sends from that address. Their
- * answers are right without help, so netnsd/answer_table.c does not record them. Any other peer only costs an entry,
+ * answers are right without help, so netnsd/tables/answer_table.c does not record them. Any other peer only costs an entry,
  * so a peer is left out if there is doubt.
  */
 

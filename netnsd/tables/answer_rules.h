@@ -6,7 +6,7 @@
 #include <net/if.h>
 #include <netinet/in.h> /* before the headers of the kernel */
 
-#include "netnsd/nft.h"
+#include "netnsd/tables/nft.h"
 
 #define FLOW_TIMEOUT_S 180 /* after the last packet that has needed the entry */
 #define ACCEPTED_TIMEOUT_S                                                                     \

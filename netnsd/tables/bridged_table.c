@@ -11,8 +11,8 @@
 #include <linux/netfilter_bridge.h>
 
 #include "common/netdev/netlink/nl.h"
-#include "netnsd/nft.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/nft.h"
+#include "netnsd/tables/tables.h"
 
 static const struct {
 	const char *chain;

@@ -3,7 +3,7 @@
 
 /* A part of answer_table.c's table: the rules that keep answers out of a tunnel. */
 
-#include "netnsd/answer_rules.h"
+#include "netnsd/tables/answer_rules.h"
 
 /* Adds the sets and the chain STEER, and begins both base chains. After these rules the base chains see only UDP, and
  * the input also the first packet of a TCP connection. `priority` is that of the chain LEAVING. */

@@ -20,8 +20,8 @@
 #include "common/netdev/links/nl_bond.h"
 #include "common/netdev/links/nl_child.h"
 #include "common/record/check.h"
-#include "netnsd/nft.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/nft.h"
+#include "netnsd/tables/tables.h"
 
 /* Offsets in a frame. Those behind the header of IPv4 hold if it has no options. */
 enum {

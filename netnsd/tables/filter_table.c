@@ -23,8 +23,8 @@
 #include <linux/netfilter/nf_conntrack_common.h>
 
 #include "common/record/check.h"
-#include "netnsd/nft.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/nft.h"
+#include "netnsd/tables/tables.h"
 
 #define AFTER_CONNTRACK   (-150) /* and before DNAT: linux/netfilter_ipv4.h */
 #define DESTINATION_PORT  2      /* offset in the headers of TCP, UDP and SCTP */

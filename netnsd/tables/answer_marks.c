@@ -13,7 +13,7 @@
  * With tcp_fwmark_accept the socket could replace the second set. But it would also keep the mark that a transparent
  * proxy gives a SYN, and that proxy's answers would never leave the pod.
  */
-#include "netnsd/answer_marks.h"
+#include "netnsd/tables/answer_marks.h"
 
 #include <netinet/icmp6.h>
 #include <netinet/tcp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/answer_takeover.h"
+#include "netnsd/tables/answer_takeover.h"
 
 #include "common/netdev/netlink/netlink.h"
 #include "netnsd/kernel/kernel_query.h"

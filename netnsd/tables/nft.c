@@ -9,7 +9,7 @@
  */
 #include <netinet/in.h> /* before the headers of the kernel */
 
-#include "netnsd/nft.h"
+#include "netnsd/tables/nft.h"
 
 #include <assert.h>
 #include <endian.h>

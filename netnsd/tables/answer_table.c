@@ -23,9 +23,9 @@
 #include "common/netdev/links/pod_marks.h"
 #include "common/netdev/netlink/nl.h"
 #include "common/wire/direct_spans.h"
-#include "netnsd/answer_marks.h"
-#include "netnsd/answer_takeover.h"
-#include "netnsd/tables.h"
+#include "netnsd/tables/answer_marks.h"
+#include "netnsd/tables/answer_takeover.h"
+#include "netnsd/tables/tables.h"
 
 /* Priorities: linux/netfilter_ipv4.h. Connection tracking must see the new source, if a filter uses it. */
 #define AFTER_FILTERS    200
