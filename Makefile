@@ -184,7 +184,7 @@ PARTS_common/kube := objects documents
 PARTS_common/netdev := adapter ethtool links netlink sysfs
 PARTS_statd := status reconfigure offer goals steps upkeep state_machine allocations node cluster store example plan claims addresses slices tables config metrics
 PARTS_statctl := commands summary proving planning diagnosis check convert multus relay output connection
-PARTS_netnsd := tables kernel
+PARTS_netnsd := inspect tables kernel
 PARTS_operatord := annotation names writes status division world leader
 PARTS_dmgr-sriov := handover inventory port state provision pci
 

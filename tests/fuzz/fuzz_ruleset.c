@@ -2,8 +2,8 @@
 /* The kernel's messages about a pod's nftables. Any packet gets a fate, and each fate but "passes" names a chain. */
 #include <assert.h>
 
-#include "netnsd/ruleset_compare.h"
-#include "netnsd/trace.h"
+#include "netnsd/inspect/ruleset_compare.h"
+#include "netnsd/inspect/trace.h"
 #include "tests/fuzz/fuzz.h"
 
 /* A map's value is the first attribute of the first rule. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/example_packet.h"
+#include "netnsd/inspect/example_packet.h"
 
 #include <netinet/icmp6.h>
 #include <netinet/ip_icmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/link_count.h"
+#include "netnsd/inspect/link_count.h"
 
 #include "common/netdev/netlink/nl.h"
 #include "common/wire/api_netns.h"

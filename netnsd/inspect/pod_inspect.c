@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/pod_inspect.h"
+#include "netnsd/inspect/pod_inspect.h"
 
 #include <errno.h>
 #include <linux/capability.h>
@@ -10,8 +10,8 @@
 #include "common/netdev/netlink/netlink.h"
 #include "netnsd/kernel/kernel_query.h"
 #include "netnsd/tables/nft.h"
-#include "netnsd/ruleset_compare.h"
-#include "netnsd/trace.h"
+#include "netnsd/inspect/ruleset_compare.h"
+#include "netnsd/inspect/trace.h"
 #include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables/tables.h"
 

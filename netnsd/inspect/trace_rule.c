@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/trace_rule.h"
+#include "netnsd/inspect/trace_rule.h"
 
 #include <linux/if_packet.h>
 #include <linux/netfilter/nf_conntrack_common.h>
@@ -8,7 +8,7 @@
 #include <net/if_arp.h>
 #include <string.h>
 
-#include "netnsd/trace_iptables.h"
+#include "netnsd/inspect/trace_iptables.h"
 
 #define REGISTER_BYTES (NFT_REG_SIZE * (NFT_REG_MAX + 1))
 

@@ -3,12 +3,12 @@
  * A chain has a set of possible outcomes. A rule that only may match adds its outcomes to the set, and the chain goes on. A
  * statement whose effect is not modelled, such as NAT or a mark, makes every outcome possible, also in later chains.
  */
-#include "netnsd/trace.h"
+#include "netnsd/inspect/trace.h"
 
 #include <linux/netfilter_arp.h>
 #include <string.h>
 
-#include "netnsd/trace_rule.h"
+#include "netnsd/inspect/trace_rule.h"
 
 #define MAX_DEPTH 16     /* of jumps: NFT_JUMP_STACK_SIZE, include/net/netfilter/nf_tables.h */
 #define MAX_STEPS 500000 /* rules for one packet: a chain may be entered many times */

@@ -3,7 +3,7 @@
  * The packets are an ARP probe (RFC 5227, 2.1.1) and the solicitation of duplicate address detection (RFC 4862, 5.4.2).
  * Neither has a source address, so no host updates its cache from them, and antiSpoofing lets them pass.
  */
-#include "netnsd/address_probe.h"
+#include "netnsd/inspect/address_probe.h"
 
 #include <errno.h>
 #include <linux/filter.h>

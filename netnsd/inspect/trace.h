@@ -8,7 +8,7 @@
  */
 
 #include "common/wire/api_diagnosis.h"
-#include "netnsd/example_packet.h"
+#include "netnsd/inspect/example_packet.h"
 #include "netnsd/kernel/ruleset.h"
 
 struct tracer {

@@ -3,7 +3,7 @@
 
 /* Evaluates the expressions of one rule, as the kernel's nft_do_chain() does, with registers whose bits may be unknown. */
 
-#include "netnsd/trace.h"
+#include "netnsd/inspect/trace.h"
 
 #define CONNTRACK_PRIORITY (-200) /* NF_IP_PRI_CONNTRACK */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "netnsd/ruleset_compare.h"
+#include "netnsd/inspect/ruleset_compare.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 
 /* The usual matches of iptables, which iptables-nft puts into the rules of nftables as they are. */
 
-#include "netnsd/trace.h"
+#include "netnsd/inspect/trace.h"
 
 /* data: the attributes of an expression "match". is_tracked: connection tracking has seen the packet. */
 enum truth iptables_match(
