@@ -359,9 +359,7 @@ int child_check_example(
 		vlan = (struct link_info){0};
 		is_lower = true;
 	}
-	/* Only a plan warns of the present pods: they must not stop the rollout of the change. */
-	if (check_options(d->alloc->config, s, ret, err) < 0 ||
-		(m->host.plans && siblings_check_change(m, s, err) < 0))
+	if (check_options(d->alloc->config, s, ret, err) < 0)
 		return -1;
 	return is_lower ? node_links_check(d->host, ret, s, err) : 0;
 }

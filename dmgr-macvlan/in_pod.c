@@ -21,11 +21,13 @@
 #include "common/manager/origin/link_restore.h"
 #include "common/manager/link/link_setup.h"
 #include "common/netdev/links/nl_child.h"
+#include "common/record/json_member.h"
 #include "dmgr-macvlan/bridge_port.h"
 #include "dmgr-macvlan/child_rdma.h"
 #include "dmgr-macvlan/host_access.h"
 #include "dmgr-macvlan/macvlan.h"
 #include "dmgr-macvlan/node_links.h"
+#include "dmgr-macvlan/siblings.h"
 #include "dmgr-macvlan/vlan_link.h"
 
 #define GROUP_ON_HOST 0x6e636c63 /* "nclc" */
@@ -220,9 +222,30 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 	return -1;
 }
 
+/* A virtual link has features, and a veth also channels. Its driver has none of the other operations of ethtool. */
+static int plan_ethtool(struct manager_device *d, struct err *err)
+{
+	const struct ethtool_options *o = d->alloc->config ? d->alloc->config->ethtool : NULL;
+	const struct child_state *s = d->state;
+	json_auto_t *groups = o ? rec_encode(&rec_ethtool_options, o) : NULL;
+
+	JSON_FOR_EACH_MEMBER (group, settings, groups) {
+		if (json_object_size(settings) + json_array_size(settings) == 0)
+			continue;
+		if (!str_equal(group, "features") &&
+			!(str_equal(group, "channels") && s->type.v == CHILD_BRIDGE))
+			return err_set(err, ERR_INVALID,
+				"ethtool.%s: a virtual interface does not have this setting: remove it, and set it on the parent",
+				group);
+		str_replace(&d->note,
+			"only the real interface can tell whether it supports the settings of ethtool");
+	}
+	return 0;
+}
+
 /* Creates the child on a veth instead of its parent. A VLAN interface beside it shows whether the kernel can make the one
  * that the child would be on. */
-int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
+static int add_stand_in(struct macvlan *m, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err)
 {
 	cleanup_link_info struct link_info lower = {0}, veth = {0};
@@ -231,9 +254,11 @@ int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 		.type = {CHILD_VLAN, true}, .vlan = s->vlan, .parent = s->parent};
 	struct new_child child, vlan = describe_child(&of_vlan, "stand-in.vlan");
 
-	if (child_check_example(ctx, d, &lower, err) < 0 ||
+	if (child_check_example(m, d, &lower, err) < 0 ||
 		link_stand_in_add(ends, s->type.v == CHILD_BRIDGE ? if_name : "stand-in",
 			lower.numbers[LINK_MTU], &veth, err) < 0)
+		return -1;
+	if (d->host->plans && plan_ethtool(d, err) < 0)
 		return -1;
 	if (s->type.v == CHILD_BRIDGE)
 		return 0;
@@ -248,6 +273,16 @@ int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	if (nl_link_set_up(ends->pod, veth.ifindex, true, err) < 0)
 		return -1;
 	return nl_child_add(ends->pod, &child, err) < 0 ? explain(s, err) : 0;
+}
+
+/* Only a plan warns of the present pods: they must not stop the rollout of the change. They are checked last, because any other
+ * cause would remain after they have left. */
+int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
+	const struct link_ends *ends, struct err *err)
+{
+	if (add_stand_in(ctx, d, if_name, ends, err) < 0)
+		return -1;
+	return d->host->plans ? siblings_check_change(ctx, d->state, err) : 0;
 }
 
 /* --- setting up --------------------------------------------------------------------------- */

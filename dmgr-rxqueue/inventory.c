@@ -80,6 +80,11 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 	cleanup_traffic struct traffic traffic = {0};
 	struct err why;
 
+	if (r->host.plans) { /* the real manager takes the node's traffic off these queues first */
+		for (unsigned queue = n; queue-- > n - count;)
+			(void)json_array_append_new(reserved, json_integer(queue));
+		return 0;
+	}
 	if (traffic_read(&r->host.nl, link->name, &traffic, err) < 0)
 		return -1;
 	port->nic.is_dedicated = traffic.has_tables;
@@ -186,7 +191,7 @@ int inventory_discover(void *ctx, struct device_list *ret, struct err *err UNUSE
 
 	link_reports_watch_all(r->links_fd); /* so that no change after a read is missed */
 	again = !reservations_locate(r);
-	converged = dedication_converge(r, ret);
+	converged = r->host.plans ? 0 : dedication_converge(r, ret);
 	if (converged == MANAGER_RECORD_FIRST)
 		return converged;
 	ports = xcalloc(n, sizeof(*ports));

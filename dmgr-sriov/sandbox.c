@@ -30,8 +30,8 @@ const struct privileges sriov_privileges = {
 	.reads_files = true,
 	.files = files,
 	.n_files = ARRAY_SIZE(files),
-	/* one connection, the descriptors of the calls it may queue, and MAX_ROUTER_WATCHES sockets in pods */
-	.max_fds = 576,
+	/* one connection, the descriptors of the calls it may queue, MAX_ROUTER_WATCHES sockets in pods, and the last eighth, which calls may not use */
+	.max_fds = 704,
 };
 
 static const struct file_rule provision_files[] = {

@@ -10,6 +10,7 @@
 #include "dmgr-sriov/handover/driver.h"
 #include "dmgr-sriov/handover/function_rdma.h"
 #include "dmgr-sriov/handover/handover.h"
+#include "dmgr-sriov/handover/planned_settings.h"
 #include "dmgr-sriov/handover/verify.h"
 #include "dmgr-sriov/inventory/discover.h"
 #include "dmgr-sriov/inventory/events.h"
@@ -18,6 +19,7 @@
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/pci/uevent.h"
 #include "dmgr-sriov/port/port_count.h"
+#include "dmgr-sriov/port/port_watch.h"
 #include "dmgr-sriov/sandbox.h"
 #include "dmgr-sriov/state/state.h"
 
@@ -96,7 +98,9 @@ void sriov_close(struct sriov *s)
 	rebinds_fini(&s->rebinds);
 	provisioner_end(s->provisioner);
 	rec_fini(manager_sriov.config, &s->config);
+	port_watch_fini(s);
 	scan_fini(s);
+	strlist_fini(&s->proven_settings);
 	close_fd(&s->links_fd);
 	close_fd(&s->uevent_fd);
 	close_fd(&s->sys_fd);
@@ -123,6 +127,15 @@ static bool uplink(void *ctx, const struct manager_device *d, char out[static IF
 	return *out != '\0';
 }
 
+static int restore_function(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+{
+	struct sriov *s = ctx;
+
+	if (s->host.plans)
+		planned_settings_add_proven(s, d);
+	return sriov_restore(s, d, ret, err);
+}
+
 /* A veth shows nothing of the adapter's driver, and has another kind of address than InfiniBand. */
 static int stand_in(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err)
 {
@@ -131,6 +144,8 @@ static int stand_in(void *ctx, struct manager_device *d, const char *if_name, co
 	const struct vf_state *state = d->state;
 	struct sriov *s = ctx;
 
+	if (s->host.plans && planned_settings_check(s, d, err) < 0)
+		return -1;
 	if (config_driver(d->alloc->config))
 		return driver_try(s, d, err) < 0 ? -1 : 1;
 	if (function_rdma_try(s, d, err) < 0)
@@ -157,7 +172,7 @@ const struct manager_ops sriov_ops = {
 	.settle = sriov_settle,
 	.state = &rec_vf_state,
 	.check_state = vf_state_check,
-	.restore = sriov_restore,
+	.restore = restore_function,
 	.observe = sriov_observe,
 	.setup = sriov_setup,
 	.recover = sriov_recover,
@@ -170,6 +185,7 @@ const struct manager_ops sriov_ops = {
 	.detach = sriov_detach,
 	.reclaim = sriov_reclaim,
 	.verify = sriov_verify,
+	.mend = sriov_mend,
 	.leftover = sriov_leftover,
 	.uplink = uplink,
 	.count_ports = sriov_count_ports,

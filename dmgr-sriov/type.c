@@ -160,6 +160,7 @@ const struct manager_type manager_sriov = {
 	.iface = "SR-IOV interface",
 	.socket = POD_SOCKET_ROUTE,
 	.moves_link = true,
+	.has_port = true,
 	.kinds = KINDS_PCI,
 	.kind_of = kind_of,
 	.check = check_parameters,

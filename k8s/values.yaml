@@ -15,11 +15,20 @@ networks: []
 # The namespaces that get a ResourceClaimTemplate for each network, for clusters without extended resources.
 templateNamespaces: []
 
+# The groups that may read the DeviceClasses of the networks, so that `kubectl netclaim` shows them the networks' names; see
+# docs/installation.md. With `[]`, no group may. The default is `[system:authenticated]`, which is every user. On GKE it is `[]`, because
+# every Google account is in that group there.
+networkReaders:
+
 # Further fields of the nodes' configuration, such as `clusterSubnets`, or the long form: `deviceManagerConfigs` and `pools`. With
 # pools, the chart configures all nodes and runs the operator, as it does with networks. See docs/reference/configuration.md.
 nodeConfig: {}
 #  # Pods reach all nodes and the API server through eth0, where NetworkPolicies apply; see docs/routes.md.
 #  nodesViaEth0: true
+
+# Lets one change go on although it cuts running pods off from their router. The status of the stopped rollout names the ID of
+# that change; see docs/plan-and-test.md.
+acceptChange: ""
 
 # The container image with all of netclaim's programs.
 image:
@@ -133,6 +142,10 @@ monitoring:
 # Gives netnsd the capability NET_RAW, with which a running pod's interface asks whether another host has its address. The default
 # is `true`. On OpenShift it is `false`, because the SCC must first allow that capability, as k8s/openshift.yaml does.
 probesFromPods:
+
+# The seconds between two looks of a node at each device of a running pod; see docs/running-pods.md. `0` turns this watch off. If it
+# is empty, the default of statd's `--watch-interval` applies.
+watchInterval:
 
 # Installs an admission policy that keeps a second pod that uses a claim Pending; see k8s/one-pod.yaml.
 onePodPolicy: false

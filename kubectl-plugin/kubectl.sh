@@ -38,7 +38,8 @@ records() {
 	template=$1
 	shift
 	kube get "$@" --chunk-size=0 -o 'go-template={{define "f"}}{{"\t"}}{{with .}}{{printf "%+q" .}}{{end}}{{end}}
-		{{- range .items}}'"$template"'{{"\n"}}{{end}}'
+		{{- define "item"}}'"$template"'{{"\n"}}{{end}}
+		{{- if eq .kind "List"}}{{range .items}}{{template "item" .}}{{end}}{{else}}{{template "item" .}}{{end}}'
 }
 
 AWK_TABLE='@table.awk'

@@ -7,7 +7,9 @@ set -eu
 # include usage.sh
 # include options.sh
 # include kubectl.sh
+# include pod_operand.sh
 # include installation.sh
+# include permissions.sh
 # include pods/pods.sh
 # include networks/networks.sh
 # include release.sh
@@ -21,6 +23,13 @@ set -eu
 # --- choosing the command -------------------------------------------------------------------------
 
 case $command in
+explain | diagnose | multus)
+	read_pod_operand "${1:-}"
+	eval "set -- $operands"
+	;;
+esac
+
+case $command in
 pods | networks)
 	[ -z "$foreign$operands" ] || refuse "$command does not take ${foreign:-$1}"
 	case $output in '' | wide | json) ;; *) refuse "$command prints a table, or JSON with -o json" ;; esac
@@ -29,11 +38,13 @@ pods | networks)
 	;;
 release)
 	if [ $# -ne 1 ] || [ -n "$foreign" ]; then refuse "release needs the name of one node, which is switched off or no longer runs netclaim"; fi
+	! is_denied get nodes || fail_without_permission "read the Nodes"
 	release_node "$1"
 	exit
 	;;
 uninstall)
 	[ -z "$foreign$operands$node$namespace" ] || refuse "uninstall takes only --crds, --force and --driver: it removes netclaim from the whole cluster"
+	! is_denied delete clusterrolebindings || fail_without_permission "delete ClusterRoleBindings"
 	uninstall "$with_crds" "$is_forced"
 	exit
 	;;

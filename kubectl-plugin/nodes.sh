@@ -58,7 +58,7 @@ run_with_files() {
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
 	frame_files "$@" >"$work/all"
-	find_installation
+	require_nodes
 	found=$(kube get pods --namespace="$home" --selector="$DAEMONS" \
 		"--field-selector=status.phase=Running${node:+,spec.nodeName=$node}" \
 		-o 'jsonpath={range .items[*]}{.metadata.name}{" "}{.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}')
@@ -100,7 +100,7 @@ on_node() {
 
 # Runs statctl with these arguments on $node, or on all nodes.
 run_statctl() {
-	find_installation
+	require_nodes
 	# the node is last, because it is empty until the pod is scheduled
 	pods=$(kube get pods --namespace="$home" --selector="$DAEMONS" \
 		"--field-selector=status.phase!=Succeeded${node:+,spec.nodeName=$node}" \

@@ -29,7 +29,7 @@ takes_value() {
 # for_kubectl, for_statctl and operands are quoted lists. foreign is an option that only statctl has.
 node='' command='' namespace='' scope='' output='' driver=networkdriver.cilium.io terminal='' only_pod='' only_address=''
 for_kubectl='' for_statctl='' operands='' foreign='' given_image='' given_secret='' all_nodes='' with_crds='' is_forced='' driver_option=''
-given_home=${NETCLAIM_NAMESPACE:-}
+given_home=${NETCLAIM_NAMESPACE:-} wants_help=''
 while [ $# -gt 0 ]; do
 	word=$1
 	shift
@@ -60,10 +60,7 @@ while [ $# -gt 0 ]; do
 	--insecure-skip-tls-verify* | --disable-compression* | --match-server-version* | --warnings-as-errors*)
 		for_kubectl=$for_kubectl$(quoted "$word")
 		;;
-	-h | --help)
-		case $command in '' | pods | networks | release | plan | test | summary | report | uninstall) usage; exit 0 ;; esac
-		for_statctl=$for_statctl$(quoted "$word")
-		;;
+	-h | --help) wants_help=yes ;;
 	-A | --all-namespaces) scope=--all-namespaces ;;
 	-n=* | --namespace=*) namespace=$value ;;
 	-o=* | --output=*) output=$value for_statctl=$for_statctl$(quoted -o "$value") ;;
@@ -81,6 +78,13 @@ while [ $# -gt 0 ]; do
 		;;
 	esac
 done
+eval "set -- $operands"
+# With --node and without an operand, "help" is that of the node's statctl.
+if [ "$command" = help ] && { [ $# -gt 0 ] || [ -z "$node" ]; }; then command=${1:-} wants_help=yes; fi
+if [ -n "$wants_help" ]; then
+	usage "$command"
+	exit
+fi
 if [ -z "$for_statctl" ]; then
 	usage >&2
 	exit 2
@@ -93,4 +97,3 @@ esac
 [ -z "$with_crds$is_forced" ] || [ "$command" = uninstall ] || refuse "only uninstall takes --crds and --force"
 case $given_home in *[!a-z0-9-]*) refuse "'$given_home' is not the name of a namespace: correct --netclaim-namespace or NETCLAIM_NAMESPACE" ;; esac
 scope=${scope:-${namespace:+--namespace=$namespace}}
-eval "set -- $operands"

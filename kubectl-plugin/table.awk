@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The start of an awk program: it removes the quotes from the fields of records, and aligns a table.
+# The start of an awk program: it removes the quotes from the fields of records, aligns a table, and quotes text for JSON.
 
 function add_cells(line,    cells, c) {
 	columns = split(line, cells, "\t")
@@ -16,6 +16,10 @@ function print_table(first_column,    r, c) {
 			printf "%-" width[c] "s  ", table[r, c]
 		print table[r, columns]
 	}
+}
+function json_text(text) {
+	gsub(/[\\"]/, "\\\\&", text)
+	return "\"" text "\""
 }
 BEGIN { FS = "\t" }
 {

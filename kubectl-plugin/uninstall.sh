@@ -3,7 +3,7 @@
 # interruption.
 
 # The component "limits" stays: the user has made those policies with "statctl check --policy".
-OWN_OBJECTS="app.kubernetes.io/name in ($WITH_ACCOUNT,netclaim-metrics),app.kubernetes.io/component!=limits"
+OWN_OBJECTS="app.kubernetes.io/name in ($WITH_ACCOUNT,netclaim-metrics,netclaim-readers),app.kubernetes.io/component!=limits"
 
 # check_unused DRIVER. Only netclaim can give a device back, and the kubelet cannot finish deleting a pod until it has.
 # shellcheck disable=SC2016 # variables of the templates

@@ -394,6 +394,17 @@ port settings and the MAC address, whatever the claim asked for. It also restore
 interface, see *RESTORED SETTINGS*. The unprepare fails while the VF is still in another
 network namespace.
 
+# CHANGES OF A PORT
+
+Another program on the node may change the port of a VF that a pod has, as with *ip link set* _PF_ *vf* _N_ *vlan 0*. dmgr-sriov
+compares the port with the claim when the kernel reports the PF's link, at its start, and at each look of statd's watch. It sets what
+differs again, and the pod keeps its interface. Some adapters reset the VF for that. *Restoring* in *netclaim*(5) has the limit.
+
+Only the settings that the claim has made and the adapter reports are compared. A VF that Multus has attached is not compared. A MAC address
+that the pod may have chosen stays: that of a trusted VF or of a bond's member, unless the port and the interface disagree.
+
+One request reads all ports of a PF. A look uses a reading that is up to 15 seconds old.
+
 # DRIVERS
 
 mlx5

@@ -14,8 +14,9 @@ device. *netclaim-operatord*(8) describes the metrics of the operator.
 All counters begin at 0 when statd starts. The values of labels come from the lists below, from
 the node's configuration, or from the kinds of requests that statd sends to the API server. So
 the number of time series is limited, and pods cannot increase it. The labels contain no names
-of claims, pods or devices. You find those names in the log and with *statctl*(1). The metrics
-under *Traffic of pods* are an exception to this paragraph, and are off by default.
+of claims, pods or devices. You find those names in the log and with *statctl*(1). There are two
+exceptions. _netclaim\_pod\_network\_failing_ names a pod while its network fails. The metrics
+under *Traffic of pods* name all pods with devices, and are off by default.
 
 # ENDPOINT
 
@@ -104,6 +105,21 @@ A metric whose text begins with "Whether" is 1 or 0.
 
 	*PROBLEMS OF ALLOCATIONS* in *netclaim*(7) lists the kinds.
 
+*netclaim_pod_network_failing*{namespace,pod,network,parent,cause} (gauge)
+	Devices of a running pod whose network fails. Absent for all other pods.
+
+	_cause_ is the problem that *FAILING NETWORKS* in *netclaim*(7) chooses. _network_ is the name of the network or pool.
+	_parent_ is the link of the node, or the PF of a VF, and is empty for other devices. _pod_ is empty
+	if several pods share the claim.
+
+	The alert _NetclaimPodNetworkFails_ fires after a minute, once for each node, parent and cause. Its summary names one of the pods.
+
+*netclaim_watch_looks_total* (counter)
+	Looks of the watch at an attached device.
+
+*netclaim_watch_probes_total* (counter)
+	ARP requests and neighbor solicitations that these looks have sent.
+
 *netclaim_device_faults*{fault} (gauge)
 	Devices with this fault.
 
@@ -160,6 +176,12 @@ A metric whose text begins with "Whether" is 1 or 0.
 	Whether the daemon is connected to statd.
 
 	Only daemons that the configuration needs are listed.
+
+*netclaim_daemon_registered*{daemon} (gauge)
+	Whether draplugind is registered with the kubelet, and nrihookd with the container runtime. Absent while
+	statd is not ready or the daemon is not connected.
+
+	The value for nrihookd is 0 if NRI is turned off in the container runtime.
 
 *netclaim_daemon_connections_total*{daemon} (counter)
 	Connections of the daemon to statd; all but the first are reconnects.
@@ -273,8 +295,8 @@ it. Set _honor\_labels_ in Prometheus, or Prometheus renames the labels _namespa
 
 # SECURITY
 
-The metrics contain no secrets, but they show how many devices and claims the node has. With
-*--metrics-traffic* they also show the name and the traffic of every pod with a device, in all
+The metrics contain no secrets, but they show how many devices and claims the node has, and name the pods
+whose network fails. With *--metrics-traffic* they also show the name and the traffic of every pod with a device, in all
 namespaces. Every client that can connect can read the metrics. A client cannot read anything
 else, and cannot change anything. statd accepts at most 16 connections at a time, closes each
 after 10 seconds, and accepts requests of at most 8 KiB.

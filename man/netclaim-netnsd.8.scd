@@ -97,7 +97,7 @@ so these tasks delay no pod. netnsd refuses to work in the host's own namespace.
 netnsd runs as root with three capabilities. *setns*(2) requires CAP_SYS_ADMIN. The kernel
 requires CAP_NET_ADMIN of the process that opens a netlink socket for configuration. CAP_NET_RAW
 is for the ARP probes of running pods, and for *--dhcp*. Without *--dhcp* it is optional: netnsd
-then starts without it, and only the node asks for duplicate addresses. netnsd cannot gain new
+then starts without it, and only the node asks for duplicate addresses, but not on a schedule. netnsd cannot gain new
 privileges, and has a system call filter.
 
 A child drops all capabilities before it reads the answers to a probe. Before it reads a pod's

@@ -90,6 +90,30 @@ It gets the change when another node runs it.
 Cilium's agent does not report whether it runs a configuration, and Cilium's CRD has no fields for such a report. If a node has
 never sent a report, operatord waits for it no longer than *--silence*.
 
+## A change that cuts pods off
+
+A node reports a change as applied only after it has updated and inspected its running pods. Until then its condition _Applied_ may have the reason
+_InspectingPods_. If pods had reached their router before the change and no longer do, the reason is _PodsCutOff_, and the message names the network
+and the cause. That is also the reason while a running pod has an address from a range that is now the network's gateway.
+A packet filter does not count, and neither does a pod that was cut off before, or a router that never answered.
+Pods are not inspected for a change if their network has _watch: false_, or statd has *--watch-interval=0*.
+
+operatord then pauses the rollout, and gives that node the last good spec at once:
+
+- If fewer pods are cut off then, the change was the cause. All nodes get the last good spec, so no part of the change is in force, not even a
+  packet filter. _RolledOut_ has the reason _Stopped_. The same happens if the node is not Ready, or does not report within *--deadline*.
+- If as many pods are still cut off, the cause is an outage. operatord notes their number in the NodeConfig's annotation _netclaim-cut-off-before_,
+  and the rollout goes on. Each further node is judged by its own pods.
+
+The message of the stopped rollout has an ID, which is a hash of the last good spec, its generation, and the present spec. If the ClusterConfig's annotation
+_netclaim-accept-change_ has this ID, the change goes to all nodes although it cuts pods off. The annotation has no effect on another change,
+nor on the same change when it is made again after a later rollout.
+The chart sets it from the value _acceptChange_. A new value of _netclaim-retry_ instead tries the change again, with all checks.
+
+Without a last good spec, the rollout stops and the node keeps the change. That is so during the first rollout, and after a restart of operatord if
+the CRD is older than release 0.7.0. An operatord before 0.7.0 also only stops, after *--deadline*. A node before 0.7.0 does not inspect its pods
+for a change. A NodeConfig that was made by hand has no rollout: it has the reason _PodsCutOff_ and the condition _Stalled_ until the pods recover.
+
 # ADDRESSES
 
 operatord divides the _ranges_ of each network and address pool, *netclaim*(5), among the nodes, so that no
@@ -211,6 +235,43 @@ The field _status.networks_ of a ClusterConfig counts the nodes, addresses and w
 ndcc.status.networks* describes it. A pod counts as waiting only if it waits for an address from a range that the
 operator divides, not if it waits for a device, a DHCP server or an IPAM plugin. These counts cause
 at most one write in five seconds.
+
+Each network there has a _health_, with a _result_, a _reason_ and a _message_. A node's cause is passed on after the node's name.
+The failing pods of a node that is not Ready do not count. The first row that applies decides:
+
+[[ *Result*
+:[ *Reason*
+:[ *When*
+|  bad
+:  DeviceLost, NoCarrier, NoLease, RouterSilent, RouterLost
+:  The network of running pods fails on a node.
+|  in-progress
+:  RollingOut
+:  No node offers the network yet.
+|  not-checked
+:  NoNodes
+:  The network selects no node.
+|  bad
+:  NoPodCanStart, NotOffered
+:  No node offers it. With the first reason, a node's example pod has failed.
+|  warning
+:  AddressConflict, DeviceAltered, FilterOutdated
+:  Single pods fail.
+|  warning
+:  NoNRI
+:  The container runtime of a node has not registered netclaim.
+|  warning
+:  PodsWaiting
+:  Pods wait for an address.
+|  warning
+:  PartlyOffered
+:  Some nodes do not offer it.
+|  warning
+:  NeedsAttention
+:  The list _problems_ has an entry.
+|  good
+:  Healthy
+:  None of these.
 
 # NAMES
 
@@ -417,7 +478,8 @@ refusal.
 *--cluster-config*=_NAME_
 	With *--wait-applied*: also wait until this ClusterConfig is rolled out.
 
-	The ClusterConfig must exist and run on at least one node, and a selected node must offer each network.
+	The ClusterConfig must exist and run on at least one node, and the health of each network must be _good_ or _warning_.
+	operatord waits for a bad network to recover, unless the reason is _NoPodCanStart_.
 	Nodes that are not Ready cause no failure.
 
 *--then-status*

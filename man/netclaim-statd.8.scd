@@ -174,6 +174,10 @@ statd can run in a runtime directory.
 	deletes the ResourceSlices of a missing driver. With 0, the devices are always offered.
 	The option has no effect with *--claims-dir*.
 
+*--watch-interval*=_SECONDS_
+	How often statd checks the network of each running pod; 0 is never. The range is 0 to 86400. The default
+	is 90.
+
 *--wait-for-status*
 	Answer the kubelet only after the claim's status is written.
 
@@ -353,6 +357,10 @@ _AttachedLate_ (Warning)
 	The pod has got its device only after its sandbox was created, so containers may have run without the
 	device for a while.
 
+_DeviceAltered_ (Warning)
+	A program has removed the pod's address, its packet filter or a setting of its VF, and netclaim does not
+	restore it at present. The Event says why.
+
 _DeviceImpaired_ (Warning)
 	The pod has its device, but a feature that the device had is missing.
 
@@ -367,7 +375,8 @@ _DeviceOutdated_ (Warning)
 	See _docs/running-pods.md_.
 
 _DeviceRepaired_ (Normal)
-	The pod has its lost device again.
+	The pod has its lost device again, or netclaim has restored its address, its packet filter or a setting
+	of its VF.
 
 _DeviceUpdated_ (Normal)
 	A change of the configuration has reached the running pod.
@@ -422,6 +431,9 @@ _RemoteCPUs_ (Warning)
 
 _RestartNeeded_ (Warning)
 	The pod's device has new VFIO or RDMA files, which its running containers lack. Create the pod again.
+
+_RouterLost_ (Warning)
+	A router or gateway has stopped answering the pod, or a silent one has replaced one that answered.
 
 _RouterSilent_ (Warning)
 	The network's router answers the node, but not the pod.
@@ -487,6 +499,13 @@ _not-connected_, and with the _entry_ of the configuration or the _subject_ that
 	The node lacks something that only some networks need, such as their parent interface, or
 	no pod of a network could start, see *EXAMPLE PODS*. This reason appears only in a NodeConfig that the operator has created.
 
+*InspectingPods*
+	statd has been updating and inspecting running pods for a change for more than ten seconds.
+
+*PodsCutOff*
+	Running pods had reached their router before a change, and no longer do. The message names
+	the network and the cause. The operator undoes such a change, see *netclaim-operatord*(8).
+
 *AddressesExhausted*
 	The operator divides the ranges of an address pool among the nodes, and has no addresses
 	left for this node. For a network, statd reports this reason only while a pod waits for
@@ -514,11 +533,16 @@ The status can have these further conditions:
 	_False_ while a pod waits for an address from a range that the operator divides among
 	the nodes. The member _subnets_ names the affected subnets, and _waiting_ counts the
 	pods. A pod counts as waiting until it gets an address, is deleted, or has not asked for
-	three minutes.
+	three minutes. _otherHosts_ lists the addresses that the node skips because another host has them.
 
 *NetworksOffered*
 	Lists the node's networks. It is _False_ while one of these networks has no device on
 	the node, or only devices with faults, or while its example pod fails.
+
+*NetworksHealthy*
+	_False_ while the network of a running pod fails, and absent otherwise. The member _failures_ has the
+	cause and the number of pods for each network. statd writes a new or ended cause at once, and any other change
+	after ten seconds. The condition does not change _Applied_.
 
 *Stalled*
 	_True_ while the configuration is invalid, has taken a network from the node, or has a part that needs a restart or a
@@ -566,7 +590,7 @@ module may have been loaded meanwhile.
 
 The veth cannot show whether an adapter supports the settings of ethtool, of a VF's port or of a
 bond. Routes are not tried if the address comes from DHCP, from an IPAM plugin or from the claim.
-Pools in the long form have no example pod.
+For a pool in the long form, only *statctl plan* tries an example pod.
 
 # SOCKETS
 
@@ -633,6 +657,10 @@ _.names.json_ in the claims directory
 	The addresses and devices that each name of *netclaim-run*(1) had last, in at most 2048 entries and
 	2 MiB. statd syncs the file before a command starts. To forget all names, stop statd and delete the
 	file. If statd cannot read it, statd logs a warning and begins a new one.
+
+_.routers.json_ in the claims directory
+	The routers and gateways that have answered, so that statd reports their silence after a reboot, too. It has at most 16 entries
+	for each network or pool and 256 in all, and loses those of a network that is removed. A node with a NodeConfig keeps this list in the member _knownRouters_ of the condition *Accepted*.
 
 _/run/netclaim/state_
 	The state directory (*--state-dir*). It records which devices this node has prepared,

@@ -410,6 +410,10 @@ _macSpoofCheck_ (boolean)
 	With _true_, a device sends only from its own MAC address, but with any IP address. The default is
 	_false_.
 
+_watch_ (boolean)
+	With _false_, the node does not check running pods again and again. It then notices no silent router, no
+	address that another host takes later, and no removed address or filter. The default is _true_.
+
 ; end list
 
 ## Device managers
@@ -648,6 +652,10 @@ _macSpoofCheck_ (boolean)
 
 	Unlike _antiSpoofing_, which includes this check, it lets a virtual machine behind a bridge in the pod
 	use that MAC address. It has the same requirements and limits.
+
+_watch_ (boolean)
+	With _false_, the node does not check running pods again and again. It then notices no silent router, no
+	address that another host takes later, and no removed address or filter. The default is _true_.
 
 _attributes_ (object)
 	Further attributes of the pool's devices: up to 16 names, each with a text, a whole number or a boolean.
@@ -989,6 +997,7 @@ _AddressConflict_:
   in EVPN, that still has an earlier pod in its table.
 - The same MAC address also answers for the addresses around the range. The answer came from a proxy, or from a cloud
   that answers for every address. That MAC address is then ignored for ten minutes, so a real conflict may be missed.
+  The watch ignores it for as long as the pods of these ten minutes run.
 
 A static address is refused if the node has it in the device's network: on the parent or PF, or on a bond, bridge or
 VLAN interface that leads to the same network. Other conflicts of a static address may be intended, because the pod
@@ -1555,7 +1564,7 @@ _sourceRoutingOnly_ (boolean)
 	With _true_, _sourceRouting_ applies and the main table gets no route of the interface. The default is
 	_false_.
 
-	Normally only answers, and sockets that are bound to the interface or its address, use it. The interface ignores
+	Only answers, and sockets that are bound to the interface or its address, use it. So does IPv6 if _eth0_ has no IPv6 address. The interface ignores
 	router advertisements, and its _rp\_filter_ is 2. Not with _defaultRoute: Preferred_.
 
 _plain_ (boolean)
@@ -1606,25 +1615,71 @@ waits for one of these steps delays no other pod.
 
 netclaim sets sysctls of the interface for this. A value in _interfaceSysctlIPv4_ or _interfaceSysctlIPv6_ has priority.
 
-netclaim inspects the interface two seconds after the attach, and again when a lost carrier returns. The inspection
-delays no pod. If it finds no problem, the interface announces its IPv4 address once more. It can find these problems:
+## Inspection and watch
+
+netclaim inspects the interface two seconds after the attach, when a lost carrier returns, after a change of its settings, and
+when the watch has seen something unusual. The inspection delays no pod. After the attach, if it finds no problem, the interface
+announces its IPv4 address once more. It can find these problems:
 
 _address-conflict_
 	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. The pod's own
 	interface sends the probe, so this works in every subnet. If netnsd runs without CAP_NET_RAW, only the node asks, in its
-	own subnets. Neither asks for a bond, or with _conflictDetection: false_.
+	own subnets, and the watch does not ask. Neither asks for a bond, or with _conflictDetection: false_.
 
 _router-silent_
-	The router answers the node but not the pod. The pod gets the Event _RouterSilent_. A router that answers neither,
-	as with a wrong _gateway_, is reported only by *statctl diagnose*.
+	The router answers the node but not the pod. The pod gets the Event _RouterSilent_.
+
+_router-lost_
+	A router or gateway has answered the pod, and is silent now. Or it has never answered, and has replaced one that had, as
+	after a mistyped _gateway_. The pod gets the Event _RouterLost_. A new pod has this problem, too, if the router has answered
+	earlier pods of its network on the node, also before a reboot or a change of the network's _vlan_. Any other router that has never answered is no problem; *statctl status* lists it under _Silent routers_.
 
 _no-carrier_
 	The device has had no carrier for 5 seconds. This is noticed at any time. The pod gets the Event _NoCarrier_.
-	For a member of a bond, the condition _NetworkReady_ becomes _False_ only if no member has a carrier.
+	For a member of a bond, the condition _NetworkReady_ becomes _False_ only if no member has a carrier. A VF on vfio-pci, or one that
+	Multus attaches, has this problem while its PF has no carrier, unless it has _vf.linkState: enable_. The node cannot see
+	the carrier of a whole NIC on vfio-pci.
+
+The inspection asks the router of each IP family and the gateways of the interface's routes, four hosts in all. It uses ARP or neighbor
+discovery, so a router need not answer pings. A host that had answered is reported after four inspections in a row, which take
+about 16 seconds. No router is judged if it is the pod itself, or has a permanent neighbor entry. A router that is the pod's node counts as
+the gateway of a route. Silence is no problem if the
+interface is a port of a bridge or bond that the pod has created, or has an XDP program or a tc filter other than BPF, because these
+may take the answers.
 
 *statctl status* and the claim's conditions show the problem, see *Status*. The inspection is then repeated at growing
-intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_. netclaim does not watch
-for a host that takes the pod's address later; *statctl diagnose* repeats that check.
+intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_.
+
+The watch looks at each interface once in *--watch-interval* of *netclaim-statd*(8), by default 90 seconds. It spreads the pods over that time, in groups of up to eight.
+A look reads the interface, its addresses and netclaim's nftables tables. It sends one probe for each address that netclaim has assigned. It also
+asks each router and gateway, unless the kernel has heard from that host in the last 5 seconds. A host that has never answered is asked at every
+fourth look. On a node with more than 25 pods, the parent of a macvlan sends some of its ARP probes, because the kernel would copy each to all
+its other macvlans. With 100 pods, one probe in four therefore reaches the other pods of that node, and each reaches all other hosts.
+With _interface.plain_, a look sends nothing. With _watch: false_ in the network or pool there is no look, and no
+problem _router-lost_. netclaim does not watch a receive queue, or a device that Multus has attached.
+
+## Restoring
+
+If a look misses one of netclaim's nftables tables, or finds it dormant or with a flushed chain, statd sets the device's tables again. It also does
+that at a restart, and after each update of the interface. A VF's port is restored as *netclaim-dmgr-sriov*(8) describes.
+
+If a look misses an assigned address, statd waits for 10 seconds, or for half the interval if that is less. Unless the network has
+_conflictDetection: false_, the interface then asks whether another host has the address, also with _interface.plain_. If no host answers, the
+interface gets its missing addresses and all its routes again. An inherited address, an address with a lifetime and an address whose lease has
+ended are not restored. Nothing is restored or reported if the pod shows one of these signs:
+
+- The interface is down, has another name or MAC address, or is a port of a bridge, bond, switch or VRF that netclaim has not made.
+- It has another address of the same IP family, which is neither link-local nor from a router.
+- It is promiscuous or has ARP off against its parameters, or has an XDP program or a tc filter other than BPF.
+- A packet socket receives all its frames, as that of gVisor, VPP or *tcpdump*(8) does.
+- Another interface has the address or the same MAC address, is on top of the interface, or is a child of the same parent.
+- The pod has a host route to the address.
+
+statd checks such a pod less and less often, until it does so only at every 33rd look.
+
+The addresses, the tables and the port of a device are each restored three times in a row, and then once in 20 intervals: 30 minutes by default, and
+also without the watch. A restart of statd resets that count. While something stays missing, the device has the problem _altered_. It also has that
+problem if another host has the address, or if the adapter refuses a setting.
 
 ## Routing
 
@@ -1951,7 +2006,7 @@ The connections of eth0 are then tracked too, but not filtered, and the node's _
 
 A filter is refused with VFIO, RDMA, a receive queue, an ipvlan in mode _l3s_, and _attach: multus_. A pod can bypass
 a filter with NET\_ADMIN or a packet socket. *statctl traffic* reports a pod that has removed its filter or renamed
-its interface. netclaim sets a removed filter again only when statd restarts, or when it next updates the pod's interface.
+its interface. netclaim sets a removed filter again, see *Restoring*.
 *statctl traffic -o json* and the metrics count the drops of
 ingress, egress, anti-spoofing and the bandwidth limit separately. The drops of a bond are the sum over its members.
 
@@ -2372,7 +2427,13 @@ _conditions_
 	(_NoCarrier_), is without its DHCP address (_NoLease_), or gets no answer from a router that answers
 	the node (_RouterSilent_).
 
-	If the kernel removes the device, both conditions are _False_, with the reason _DeviceLost_,
+	_NetworkHealthy_ exists only while the network of a running pod fails, and is then _False_. Its reason and
+	message give the cause, see *FAILING NETWORKS* in *netclaim*(7). After a router has stopped answering, or a program has altered
+	the device, _Ready_ and _NetworkReady_ stay _True_, and _Ready_ has the reason _RouterLost_ or _DeviceAltered_.
+	_NetworkReady_ is _False_ with _DeviceAltered_ if the interface lacks its address, or if its VF has lost its VLAN or MAC address
+	or is disabled, and is no member of a bond.
+
+	If the kernel removes the device, all conditions are _False_, with the reason _DeviceLost_,
 	until the pod has the device again. netclaim may not notice what a pod does to its own interface.
 	Meanwhile _networkData_ has no _ips_, unless the device belongs to a bond that still works. If a repair fails, the
 	message has the error. After a restart of netclaim, a repair waits until the container runtime has reported the pod again.

@@ -241,8 +241,15 @@ _no-carrier_
 _router-silent_
 	The router answers the node but not the pod, or STP blocks the pod's port.
 
+_router-lost_
+	A router or gateway has stopped answering the pod, or a silent one has replaced one that answered.
+
 _address-conflict_
 	Another host has one of the pod's addresses.
+
+_altered_
+	A program has removed the pod's address, its packet filter or a setting of its VF, and netclaim does not
+	restore it at present.
 
 _filter_
 	The pod's packet filter is not that of the configuration.
@@ -269,6 +276,61 @@ _incomplete_
 	The device's manager could not apply a setting when the pod started.
 
 ; end list
+
+# FAILING NETWORKS
+
+The network of a running pod fails if its device has one of the following problems. The first that applies is the cause.
+
+[[ *Cause*
+:[ *Reason*
+:[ *NetworkReady*
+:[ *Health of the network*
+|  _lost_
+:  DeviceLost
+:  False
+:  bad
+|  _no-carrier_
+:  NoCarrier
+:  False
+:  bad
+|  _no-lease_
+:  NoLease
+:  False
+:  bad
+|  _router-silent_
+:  RouterSilent
+:  False
+:  bad
+|  _address-conflict_
+:  AddressConflict
+:  True
+:  warning
+|  _altered_
+:  DeviceAltered
+:  True
+:  warning
+|  _router-lost_
+:  RouterLost
+:  True
+:  bad
+|  _filter_
+:  FilterOutdated
+:  True
+:  warning
+
+_lost_ and _no-carrier_ do not count for a member of a bond while another member works. _no-lease_ counts only if the address
+has been removed from the pod. With _altered_, _NetworkReady_ is _False_ if the pod lacks its address, or its VF's VLAN or MAC address.
+
+The node alone judges this. Its cause appears in these places, until the problem is over:
+
+- The claim's condition _NetworkHealthy_ is _False_, with the reason of the table.
+- *statctl status* lists it under _Failing networks_.
+- The metric _netclaim\_pod\_network\_failing_ has a sample, and the alert _NetclaimPodNetworkFails_ fires.
+- The NodeConfig's condition _NetworksHealthy_ is _False_. From it, the operator writes the network's _health_, see
+  *netclaim-operatord*(8). *helm test* and *kubectl netclaim* show that result.
+
+Pods with the same network, parent and cause share one message. If a parent has several pods, and all of them have the same
+cause that makes a network bad, the message names the parent instead of the pods.
 
 # FAULTS OF DEVICES
 

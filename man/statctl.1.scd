@@ -45,7 +45,14 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	server. The line _to repeat_ counts the steps, such as a detach, that wait for a daemon
 	that has not answered.
 
-	The notes show other problems. For example, no device is in a pool, an adapter does not
+	_Failing networks_ lists the running pods whose network fails, with the cause, see *FAILING NETWORKS* in *netclaim*(7).
+	With *-o json* these sentences are in _failures_, and also in _notes_. They change neither the state nor the exit status, because
+	the command is the readiness probe of netclaim's pod. The exit status of *summary* reports them.
+
+	_Silent routers_, in JSON _silentRouters_, lists the routers and gateways of running pods that have never answered a pod of their network on this node. That is no
+	fault, because a network need not have its router yet.
+
+	The notes show other problems. For example, a service waits for its network, no device is in a pool, an adapter does not
 	support the configured number of VFs, a record cannot be read, or a claim's status
 	cannot be written. A note from a device manager begins with the manager's name.
 
@@ -106,7 +113,7 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	Lists the configured pools. For each pool it shows the filter, and how many devices the
 	pool has in total, allocated and free. For a shared device, _FREE_ counts the interfaces
 	or queues that it has left. Below the table the command explains why a pool is empty,
-	and lists the devices that are in no pool.
+	says how many VFs each _vfPool_ has free, and lists the devices that are in no pool.
 
 *topology* [_DEVICE_]...
 	Shows the devices as a tree. The levels are the NUMA node, the PF or parent interface,
@@ -114,7 +121,7 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	A device that has no PF or parent appears under its manager.
 
 *explain* [_NAME_]
-	Explains the situation of a device, claim, pod or pool. Name a claim or pod as for
+	Explains the situation of a device, claim, pod, pool or _vfPool_. Name a claim or pod as for
 	*--claim* and *--pod*. For a pod, the command also explains the pod's claims. For an IP
 	address, it explains the claim that has this address.
 
@@ -259,9 +266,15 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 
 	The command checks ResourceClaims, ResourceClaimTemplates, DeviceClasses,
 	CiliumNetworkDriverNodeConfigs, CiliumNetworkDriverClusterConfigs, and values of the
-	chart that have _networks_ or _nodeConfig.pools_. It skips all other objects, and does not check the
+	chart that have _networks_ or _nodeConfig.pools_. It does not check the
 	syntax of a ClusterConfig's node selector. It prints all mistakes to standard error, each with file,
 	line and field.
+
+	The command skips all other documents, such as Pods. Of the chart's values it checks _networks_,
+	_nodeConfig_, _driverName_ and _sharedNetworks_, and leaves the others to Helm. Lines that begin with
+	_Not checked_ name the first five skipped documents, and the other values. With *-o json* or
+	*-o yaml*, _skippedDocuments_ has _file_, _line_, _kind_ and _name_ of each document, and
+	_skippedValues_ has _file_ and _name_ of each value. Neither changes the exit status, even with *--strict*.
 
 	The command checks the structure of claims, templates and DeviceClasses as the API
 	server does. However, it does not compile CEL expressions, and it checks only the types
@@ -324,31 +337,72 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- A VF has _interface.allMulticast_ or _interface.promiscuous_, but not _vf.trust_.
 
 *plan* _FILE_
-	Shows what the networks in _FILE_ would do, and changes nothing. _FILE_ has the values of the
-	chart, a ClusterConfig or a NodeConfig. The command first checks the file as *check* does. For
-	each network it then says whether it is new, changed, unchanged or removed, which nodes can
-	offer it, and why the others cannot. It lists the running pods that would get the change, keep
-	an old setting, or not start again. It does not plan pools in the long form. Values that run
-	the operator are also compared with the NodeConfigs that were made by hand, because the operator
-	replaces or deletes them.
+	Shows what the networks and pools in _FILE_ would do, and changes nothing. _FILE_ has the values
+	of the chart, a ClusterConfig or a NodeConfig. The command first checks the file as *check* does.
+	For each network and each pool of the long form, it then says whether it is new, changed,
+	unchanged or removed, which nodes can offer it, and why the others cannot. It lists the running
+	pods that would get the change, keep an old setting, or not start again. Values that run the
+	operator are also compared with the NodeConfigs that were made by hand, because the operator
+	replaces or deletes them. If the present ClusterConfig or NodeConfig has the condition _Stalled_,
+	as after a stopped rollout, the command compares with its last good configuration.
 
-	Each node tries an example pod of each network, see *EXAMPLE PODS* in *netclaim-statd*(8). For
-	that, statctl starts its own netnsd and device managers, which do not change the node, and
-	which need root. If netclaim would first have to create VFs or bring an adapter up, the network
-	is _not checked_ on that node.
+	Each node tries an example pod of each network and pool, see *EXAMPLE PODS* in
+	*netclaim-statd*(8). It also plans its running pods together, as they would start after a reboot,
+	and as they would if they were all created again on this node.
+	An adapter then has only the configured number of VFs. For that, statctl starts its own netnsd
+	and device managers, which do not change the node, and which need root.
 
 	With *kubectl netclaim*, the command also checks the versions of Kubernetes, the runtime and
-	Linux, the nodes' architectures, and that NRI is enabled. It cannot see whether containerd 1.7
-	has CDI. It warns of a VLAN whose frames Cilium would drop.
+	Linux, the nodes' architectures, and that NRI is enabled. If netclaim runs on a node, it must be
+	connected to the runtime. With *--node*, the command counts only the pods and addresses of that
+	node.
 
-	A plan has a problem if a requirement is not met, if no node can offer a network, if a node
-	would lose a network, or if the change keeps a running pod from starting again. It is no
-	problem that only some nodes can offer a new network.
+	A plan has a problem in these cases:
 
-	With *-o json* or *-o yaml*, the output has _result_, _networks_ and _requirements_. Each
-	network has _name_, _change_, _result_, _fields_, _keptFields_, _warnings_, _nodes_ (_selected_,
-	_offering_, _losing_, _notOffering_, _notChecked_) and _pods_ (_changing_, _keepingOldSettings_,
-	_notStartingAgain_). A result is _good_, _bad_ or _not-checked_.
+	- A requirement is not met, or the change selects a node that another ClusterConfig selects.
+	- No node can offer a network or pool, or a node would lose one. It is no problem that only some
+	  nodes can offer a new network.
+	- An adapter cannot have as many VFs as are configured.
+	- A running pod would not start again: it gets no device or no address, the _limits_ refuse it, or
+	  its annotation names a definition that was removed. Addresses are counted for all nodes
+	  together, without those of the nodes themselves. If they are too few, the command names as many
+	  pods as would get none; which pods these are depends on the order of their starts.
+	- The ranges are too small to give each node its _addressesPerNode_, or nodes have all their
+	  addresses.
+	- The range of a StatefulSet gives a pod the address that another running pod has. The command
+	  names an order in which the pods can be restarted.
+	- The gateway is an address that a running pod has from a range.
+	- A subnet overlaps the _podCIDRs_ of a Node. If nodes are in that subnet, this is a warning.
+
+	What the command has not tried is _not checked_, and the last line of the output names it. That
+	includes:
+
+	- a new or changed field that neither an example pod nor a running pod's plan uses, such as
+	  _dhcp_, _ipam_, _watch_ and the parameters _ethtool_, _vf_ and _bond_;
+	- a running pod that would need a DHCP server or an IPAM plugin that it has not used yet, whose
+	  device would leave its pool, or whose VF netclaim would no longer create;
+	- a change of the section _dummy_;
+	- a network for which netclaim would first have to create VFs or bring an adapter up;
+	- _ethtool_, 802.1ad, rate limits and the link state of a VF, and in switchdev mode all settings
+	  of its port, unless a running pod has the same setting on that adapter;
+	- an MTU above that of the PF;
+	- whether the change solves the problem of a configuration that is _Stalled_;
+	- a node that does not answer, or whose statctl is of release 0.6.0;
+	- whether containerd 1.7 has CDI.
+
+	A warning does not change the result. The command warns of a VLAN whose frames Cilium would
+	drop, of a number of VFs that changes only at a reboot, and of _nodeLocal_ with _definitions_,
+	because such a range does not skip the addresses of Multus's pods. It also warns that only pods
+	will reach each other in a network on the uplink that has neither a VLAN nor a gateway, and
+	whose addresses are outside the uplink's subnets, and of a macvlan or ipvlan whose gateway is
+	the node's address on the parent.
+
+	With *-o json* or *-o yaml*, the output has _result_, _networks_, _pools_, _requirements_, and
+	_findings_ about the rest of the configuration. Each network or pool has _name_, _change_,
+	_result_, _fields_, _keptFields_, _problems_, _warnings_, _nodes_ (_selected_, _offering_,
+	_losing_, _notOffering_, _notChecked_), _pods_ (_changing_, _keepingOldSettings_,
+	_notStartingAgain_) and _whyNotStarting_. The last has the reasons that concern single pods. A
+	result is _good_, _bad_ or _not-checked_.
 
 *test* [_NETWORK_]...
 	Sends packets through these networks, by default through all. With *kubectl netclaim*, it
@@ -359,28 +413,47 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 		The pod starts, and gets an address.
 
 	_router_
-		The pod's router answers ARP, neighbor discovery or a ping. A network without a router
-		passes.
+		The pod's router answers a ping. The pod first waits up to 20 seconds for a carrier. Without
+		a router, the result is _not-checked_; its reason says if the parent has another subnet.
+
+		If the router answers only ARP or neighbor discovery, the result is _not-checked_, too. It is
+		_bad_ if the node has an address in the router's subnet, and the router answers the node's
+		ping. A node that allows no ping sockets (the sysctl _net.ipv4.ping\_group\_range_) sends UDP
+		to the port 33434 instead, and the router's answer is compared with its answer to the pod.
 
 	_otherNode_
-		The test's pod on another node answers. This check is not made on a host, with _nodeLocal_,
-		or with an ipvlan in the mode _l3_.
+		The test's pod on another node answers a ping. If it answers only ARP or neighbor discovery,
+		the result is _bad_, or _not-checked_ in a network with _ingress_. This check is not made on a
+		host, with _nodeLocal_, or with an ipvlan in the mode _l3_.
 
 	_mtu_
 		A ping of the full MTU reaches that pod, or else the router, without fragments. If it does
 		not, the command finds the largest packet that does.
 
-	The command takes no fixed address, and neither the last free address nor a node's last free
-	device. It reports such a network as not tested. That is also the result if the network's
+	The last line says whether a host outside the cluster has answered. Only a router counts, and
+	not if it is the pod's own node. A check that was not made does not change the exit status,
+	even if no check was made at all.
+
+	The command takes no fixed address, and never the last free address. It takes a node's last free
+	device only with *--last-device*. It reports such a network as not tested. That is also the result if the network's
 	filter allows no ping, or if its devices are for DPDK. It does not test pools in the long form.
-	A node that lacks a network is a problem only if it has lost the network by a change, or if no
-	node offers the network.
+
+	The command tests what the nodes run. If a network's rollout is stopped, or a node refuses its
+	NodeConfig, the command reports the latest change as not tested.
+
+	A node that lacks a network is a problem if its pods use the network, if it has lost the network
+	by a change, or if no node offers the network. So is a node whose pods use a network that no longer
+	selects it. To find these pods, the command lists the ResourceClaims of all namespaces.
 
 	A kubelet sometimes asks for a new pod's claim too early, and tries again a minute later. If
 	you may patch pods, the command annotates that pod, so that the kubelet tries again at once.
+	After a failed attach, the kubelet gets 20 seconds to make another sandbox.
 
 	With *-o json* or *-o yaml*, the output has _result_ and _tests_. Each test has _network_,
-	_node_ and the four checks, each with _result_, _summary_ and possibly _reason_.
+	_node_, _outsideHostAnswered_ and the four checks, each with _result_, _summary_ and possibly
+	_reason_ and _causes_. The causes name the cures that end the reason: _cable_, _stp_, _uplink_,
+	_forward-chain_, _subnet_, _vlan_, _vlan-bypass_, _gateway_, _mac-filter_, _address-filter_,
+	_parent_, _path-mtu_ and _network-mtu_.
 
 *summary*
 	Only with *kubectl netclaim*: shows the daemons, the rollouts, the networks and the pods with
@@ -390,13 +463,17 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	that operator as a problem.
 
 	The command exits with 4 if daemons are not ready, a rollout has stopped, the API server hides
-	fields of a configuration, or none of the nodes that a network selects offers it.
+	fields of a configuration, or the health of a network is _bad_. That is the case if the network of running pods fails, or if
+	none of the selected nodes offers it. The operator judges this, see *netclaim-operatord*(8). In JSON, each network has the
+	operator's _health_, and a _result_ in which a warning counts as _good_.
 	Daemons whose pod was created or deleted in the last minute, as in an update, do not change
-	the exit status. Neither does a pod's own problem. A part whose objects cannot be listed is
-	_not checked_. *kubectl netclaim status* begins with this summary.
+	the exit status. Neither does a pod's own problem, such as an address conflict. A part whose objects cannot be listed is
+	_not checked_. So are the daemons if no DaemonSet selects a node, and, without netclaim's operator, the rollout while a
+	NodeConfig has no status. *kubectl netclaim status* begins with this summary.
 
 	The pods with a problem are those whose result in *kubectl netclaim pods -A -o json* is _bad_.
-	With more than 100 ResourceSlices, the summary does not read their devices, and so explains less.
+	With more than 100 ResourceSlices, the summary does not read their devices, and so explains less. It then misses a
+	pod whose node no longer offers its network, unless that node has reported it.
 
 *report*
 	Writes a tar archive for a bug report to standard output. On a host it has statd's status,
@@ -547,6 +624,9 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 
 	For *kubectl netclaim test*.
 
+*--last-device*
+	Let test take a node's last free device of a network.
+
 *--sysfs-root*=_DIR_
 	Where plan finds the host's sysfs.
 
@@ -664,6 +744,13 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 *diagnose* and *explain* find a pod's node themselves. *check* and *convert* read files on your own
 machine, of up to 1 MiB each.
 
+*kubectl netclaim --help* lists the commands. *kubectl netclaim* _COMMAND_ *--help*, or *help* _COMMAND_, shows
+the options of one command and an example. Neither needs a cluster.
+
+*explain* and *diagnose* take a pod as _NAME_, as _NAMESPACE_/_NAME_, or as *pod/*_NAME_ like kubectl, also with
+*pods/* or *po/*. If a namespace has one of these three names and a pod _NAME_, that pod is meant, unless *-n* names
+another namespace that has such a pod. *multus* takes _NAME_ and *pod/*_NAME_.
+
 Any tenant can copy netclaim's names and labels. So the plugin runs commands, takes images and deletes
 objects only in netclaim's namespace, apart from the pods and claims that it has created itself. It takes the
 first of these:
@@ -687,6 +774,17 @@ namespaces only if you may list the ResourceClaims of all namespaces. If you hav
 chart's value _driverName_, add *--driver*. With *-o json*, each row has a _result_: _good_, _bad_,
 _in-progress_ in the first minute of a start or an end without a failure, or _not-checked_ for a pod
 that Multus serves.
+
+For a pod whose network fails, *pods* and *explain* show the node's cause from the claim's condition
+_NetworkHealthy_, and on standard error the operator's message about that network. For a Pending pod
+they show why nodes do not offer its network. The last two come from the ClusterConfigs.
+
+A user who may not list ClusterConfigs gets from *networks* only the networks of the DeviceClasses
+that the user may read; with *-o json* each has _name_, _extendedResourceName_ and _deviceClassName_.
+A user who may not run commands in netclaim's pods gets from *explain* and *diagnose* the pod's rows of
+*pods*, the conditions of its claims, and netclaim's Events. *diagnose* then exits with 4 if a row has
+a problem; otherwise its result is _not-checked_, and it exits with 0. The other commands fail with
+one line that names the missing permission.
 
 *kubectl netclaim uninstall* removes netclaim from the cluster, and can be repeated after an
 interruption. It runs *helm uninstall* if Helm has installed the DaemonSet. It then deletes the objects that have
@@ -987,9 +1085,7 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
   bridge's default VLAN.
 - A DHCP server sees another client identifier, and gets the pod's name. The pod uses the
   server's MTU and the routes of option 121.
-- Networks of the type _sriov_ on one adapter get separate VFs, and _count_ sets how many. With
-  Multus, definitions with the same resource share all VFs. netclaim brings the adapter up, and
-  creates VFs if the adapter has none.
+- netclaim brings an SR-IOV adapter up, and creates VFs if the adapter has none.
 - A whole NIC has another alias. netclaim does not offer a NIC that the node itself uses.
 
 # EXIT STATUS

@@ -30,6 +30,7 @@
 #define EXPLAIN_MS    5000  /* for the list of networks */
 #define LOOK_MS       1000  /* --keep-waiting: the first pause, and between looks at a silent statd */
 #define MOST_WAIT_MS  5000  /* --keep-waiting: the longest pause */
+#define HAND_OVER_MS  5000  /* at the end, for a statd that restarts */
 
 struct runner {
 	uv_loop_t loop;
@@ -46,6 +47,8 @@ struct runner {
 	uint64_t pause_ms; /* before the last try */
 	uint64_t asked_ms; /* loop time of the last try */
 	bool was_slow;     /* the last try took long; its error stays on show during the next one */
+	bool is_known;     /* statd has processed run.start, which passes the namespace, on this connection */
+	bool waits_to_end; /* run.end is due, and waits for is_known */
 	bool is_asking, is_explaining, has_devices, ending;
 	int status;
 };
@@ -84,9 +87,30 @@ static void fail(struct runner *r, const struct err *err)
 	finish(r);
 }
 
+static void give_back(struct runner *r);
+
+static void on_no_statd(uv_timer_t *timer)
+{
+	give_back(timer->data);
+}
+
+/* The namespace of --netns outlasts this program, so a new statd needs it to remove the devices.
+ * Returns whether run.end must wait until statd has the namespace. It waits at most once. */
+static bool wait_to_pass_namespace(struct runner *r)
+{
+	if (!r->has_devices || !r->options->netns || r->is_known || r->waits_to_end)
+		return false;
+	r->ending = false;
+	r->waits_to_end = true;
+	(void)uv_timer_start(&r->patience, on_no_statd, HAND_OVER_MS, 0);
+	return true;
+}
+
 static void on_returned(
 	void *ctx, const struct err *err, const void *result UNUSED, int *fds UNUSED)
 {
+	if (err && wait_to_pass_namespace(ctx))
+		return; /* statd has ended during the call */
 	if (err)
 		cli_print_error("netclaim-run: %s; statd goes on trying to free the devices",
 			err->message);
@@ -97,7 +121,7 @@ static void give_back(struct runner *r)
 {
 	const struct run_end end = {r->request->uid};
 
-	if (r->ending)
+	if (r->ending || wait_to_pass_namespace(r))
 		return;
 	r->ending = true;
 	(void)uv_timer_stop(&r->retry);
@@ -166,6 +190,7 @@ static void explain_networks(struct runner *r)
 	r->is_explaining = true;
 	r->query_listen = r->listen;
 	r->query_listen.events.on_open = on_query_open;
+	r->query_listen.events.on_close = NULL;
 	r->query = rpc_client_new(&r->loop, path, &r->query_listen, r);
 	(void)uv_timer_start(&r->explaining, on_no_pools, EXPLAIN_MS, 0);
 }
@@ -245,6 +270,9 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 
 	r->is_asking = false;
 	r->was_slow = is_slow(r);
+	r->is_known = !err || err->kind != ERR_UNAVAILABLE;
+	if (r->waits_to_end && r->is_known)
+		give_back(r);
 	if (r->ending)
 		return;
 	if (err && ((err->kind == ERR_UNAVAILABLE && is_patient) || r->has_devices)) {
@@ -264,6 +292,8 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 	if (r->has_devices)
 		return; /* statd was restarted */
 	r->has_devices = true;
+	/* After a restart, statd may free the devices of a command that still waits. */
+	r->request->is_waiting = (struct rec_bool){0};
 	(void)uv_timer_stop(&r->patience);
 	for (size_t i = 0; i < got->devices.n; i++)
 		show(r, got, &got->devices.v[i]);
@@ -279,6 +309,13 @@ static void on_open(void *ctx, struct rpc_conn *conn UNUSED)
 	(void)uv_timer_stop(&r->retry);
 	r->pause_ms = 0;
 	ask(r);
+}
+
+static void on_close(void *ctx, struct rpc_conn *conn UNUSED, const char *reason UNUSED)
+{
+	struct runner *r = ctx;
+
+	r->is_known = false;
 }
 
 static void on_patience(uv_timer_t *timer)
@@ -384,7 +421,7 @@ static void serve(struct runner *r)
 	r->listen = (struct rpc_listen){.name = "statd",
 		.uids = &r->statd.uid,
 		.n_uids = 1,
-		.events = {.on_open = on_open}};
+		.events = {.on_open = on_open, .on_close = on_close}};
 	r->client = rpc_client_new(&r->loop, path, &r->listen, r);
 	on_child_ended(r); /* it may have ended before its signal was watched */
 	(void)uv_run(&r->loop, UV_RUN_DEFAULT);

@@ -18,13 +18,14 @@
 
 #include "common/base/log.h"
 #include "common/netdev/netlink/netns.h"
-#include "common/netdev/netlink/nl.h"
 #include "common/record/check.h"
 #include "netnsd/inspect/address_probe.h"
 #include "netnsd/inspect/link_count.h"
 #include "netnsd/kernel/inside.h"
+#include "netnsd/inspect/look.h"
 #include "netnsd/tables/nft.h"
 #include "netnsd/inspect/pod_inspect.h"
+#include "netnsd/inspect/pod_stack.h"
 #include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables/tables.h"
 
@@ -132,53 +133,13 @@ static int read_drops(const void *request, struct drops *ret, struct err *err)
 	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
 }
 
-static int expect_table(struct nft *ret, uint16_t family, const char *link, struct err *err)
-{
-	const int rc = nft_open(ret, family, link, err);
-
-	return rc == 0 ? err_set(err, ERR_NOT_FOUND, "the pod has removed the nftables table %s", ret->table) : MIN(rc, 0);
-}
-
-static int refuse_earlier_form(const struct nft *nft, struct err *err)
-{
-	return err_set(err, ERR_CONFLICT, "the pod's nftables table %s has an earlier form", nft->table);
-}
-
-static bool has_link(const char *if_name)
-{
-	cleanup_link_info struct link_info link = {0};
-	cleanup_nl struct nl nl = {0};
-	struct err ignored;
-
-	return nl_init(&nl, -1, &ignored) == 0 && nl_link_get(&nl, if_name, &link, &ignored) == 0;
-}
-
-static int verify_tables(const void *request, struct drops *ret UNUSED, struct err *err)
-{
-	const struct netns_verify *r = request;
-	struct nft filter, guard, answers;
-
-	if ((r->filter && expect_table(&filter, NFPROTO_INET, r->filter, err) < 0) ||
-		(r->guard && expect_table(&guard, NFPROTO_NETDEV, r->guard, err) < 0) ||
-		(r->answers.v && expect_table(&answers, NFPROTO_INET, NULL, err) < 0))
-		return -1;
-	/* the tables cannot be set again for a link that the pod has renamed, so they stay as they are */
-	if (r->guard && !has_link(r->guard))
-		return 0;
-	if (r->guard && nft_has_chain(&guard, GUARD_ARP_CHAIN) && !nft_has_chain(&guard, GUARD_TABLE_CHAIN))
-		return refuse_earlier_form(&guard, err);
-	if (r->answers.v && !nft_has_chain(&answers, ANSWER_TABLE_CHAIN))
-		return refuse_earlier_form(&answers, err);
-	return 0;
-}
-
 static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const enum api_method method = rpc_call_method(call);
 	inside_job *job = method == API_NETNS_FILTER  ? filter_table_set
 			  : method == API_NETNS_GUARD ? guard_table_set
 			  : method == API_NETNS_ANSWERS ? answer_table_set
-			  : method == API_NETNS_VERIFY ? verify_tables
+			  : method == API_NETNS_VERIFY ? tables_verify
 						      : read_drops;
 	struct drops drops = {0}; /* an empty result has no fields */
 	struct err err = ERR_INIT;
@@ -205,7 +166,38 @@ static void on_inspect(void *ctx, struct rpc_call *call, const void *request, in
 	inquiry_start(&n->inquiries, call, MAX_INSPECTIONS, fds[0], pod_inspect, &(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd});
 }
 
+struct probe_job {
+	const struct netns_probe *request;
+	int packet_list_fd;
+};
+
+static int probe_unless_stack(const void *ctx, void *result, struct err *err)
+{
+	const struct probe_job *job = ctx;
+
+	if (!job->request->spares_stack.v || !pod_has_stack(job->packet_list_fd, (int)job->request->ifindex.v))
+		return address_probe(job->request, result, err);
+	((struct device_ask_result *)result)->has_stack = (struct rec_bool){true, true};
+	return 0;
+}
+
 static void on_probe(void *ctx, struct rpc_call *call, const void *request, int *fds)
+{
+	const struct netns_probe *r = request;
+	struct netnsd *n = ctx;
+	cleanup_close int packet_list_fd = -1;
+	struct err err = ERR_INIT;
+
+	if (check_call(n, call, fds[0], &err) < 0) {
+		rpc_reply_err(call, &err);
+		return;
+	}
+	if (r->spares_stack.v)
+		packet_list_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, "packet");
+	inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], probe_unless_stack, &(struct probe_job){r, packet_list_fd});
+}
+
+static void on_look(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	struct netnsd *n = ctx;
 	struct err err = ERR_INIT;
@@ -213,7 +205,7 @@ static void on_probe(void *ctx, struct rpc_call *call, const void *request, int 
 	if (check_call(n, call, fds[0], &err) < 0)
 		rpc_reply_err(call, &err);
 	else
-		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], address_probe, request);
+		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], look, &(struct look_order){request, fds[0], n->own_netns});
 }
 
 static void on_count(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds)
@@ -239,6 +231,7 @@ static const struct rpc_service services[] = {
 	{API_NETNS_VERIFY, on_table},
 	{API_NETNS_INSPECT, on_inspect},
 	{API_NETNS_PROBE, on_probe},
+	{API_NETNS_LOOK, on_look},
 	{API_NETNS_COUNT, on_count},
 };
 

@@ -9,6 +9,8 @@
  * A node that has never reported does not fail the test. The DaemonSet may not run there, and
  * Cilium's CRD has no status. Neither does a node that is not Ready, or that lacks the parent of a
  * network which another node offers, or that the operator no longer configures.
+ *
+ * The operator judges the networks. A bad one may recover, so the test waits for that, unless no pod of it can start.
  */
 #include "operatord/applied.h"
 
@@ -18,6 +20,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "common/kube/objects/network_health.h"
 #include "common/record/json_member.h"
 #include "operatord/restart_wait.h"
 #include "operatord/status/status.h"
@@ -73,7 +76,7 @@ static json_int_t counted_nodes(const struct applied *a, const char *member)
 static size_t count_working(const struct applied *a)
 {
 	return a->n_reports[REPORT_APPLIED] + a->n_reports[REPORT_NO_ADDRESSES] +
-	       a->n_reports[REPORT_LACKS_NETWORK];
+	       a->n_reports[REPORT_LACKS_NETWORK] + a->n_reports[REPORT_CUT_OFF];
 }
 
 static const json_t *network_statuses(const struct applied *a)
@@ -83,26 +86,31 @@ static const json_t *network_statuses(const struct applied *a)
 		"networks");
 }
 
-static bool is_offered_nowhere(const json_t *network)
+static json_t *health_of(const struct applied *a, const json_t *network)
 {
-	const json_t *nodes = json_object_get(network, "nodes");
-
-	return json_integer_value(json_object_get(nodes, "offering")) == 0;
+	return network_health_get(
+		network, str_equal(text_at(current_rollout(a), "reason"), "InProgress"));
 }
 
-/* Whether a node's example pod of the network has failed. Other causes may pass, as when VFs are being created. */
-static bool has_failed_example(const struct applied *a, const char *network)
+static bool is_working(const json_t *health)
 {
-	JSON_FOR_EACH_MEMBER (name, object, a->nodes.objects)
-		JSON_FOR_EACH (lack,
-			json_object_get(
-				find_condition(json_object_get(object, "status"), "Applied"),
-				CONDITION_LACKS))
-			if (str_equal(text_at(lack, "code"), LACK_NO_POD) &&
-				str_equal(text_at(lack, "entry"), network) &&
-				read_report(object, NULL) == REPORT_LACKS_NETWORK)
-				return true;
-	return false;
+	return str_equal(text_at(health, "result"), HEALTH_GOOD) ||
+	       str_equal(text_at(health, "result"), HEALTH_WARNING);
+}
+
+static enum outcome outcome_of_networks(const struct applied *a)
+{
+	enum outcome outcome = OUTCOME_APPLIED;
+
+	JSON_FOR_EACH (network, network_statuses(a)) {
+		json_auto_t *health = health_of(a, network);
+
+		if (str_equal(text_at(health, "reason"), REASON_NO_POD))
+			return OUTCOME_FAILED;
+		if (!is_working(health))
+			outcome = OUTCOME_OPEN;
+	}
+	return outcome;
 }
 
 static enum outcome outcome_of_rollout(const struct applied *a)
@@ -115,14 +123,8 @@ static enum outcome outcome_of_rollout(const struct applied *a)
 	if (str_is_one_of(text_at(rollout, "reason"), final, ARRAY_SIZE(final)) ||
 		counted_nodes(a, "selected") == 0)
 		return OUTCOME_FAILED;
-	JSON_FOR_EACH (network, network_statuses(a))
-		if (is_offered_nowhere(network))
-			return str_equal(text_at(rollout, "status"), "True") &&
-					       has_failed_example(a, text_at(network, "name"))
-				       ? OUTCOME_FAILED
-				       : OUTCOME_OPEN;
 	if (str_equal(text_at(rollout, "status"), "True") && count_working(a) > 0)
-		return OUTCOME_APPLIED;
+		return outcome_of_networks(a);
 	return OUTCOME_OPEN;
 }
 
@@ -138,7 +140,7 @@ static enum outcome outcome_of(const struct applied *a)
 	if (a->config_name && outcome_of_rollout(a) != OUTCOME_APPLIED)
 		return outcome_of_rollout(a);
 	/* After a complete rollout, a refusal may be stale: the watch of NodeConfigs can lag. */
-	if (n_failed > 0 && !a->config_name)
+	if (n_failed + a->n_reports[REPORT_CUT_OFF] > 0 && !a->config_name)
 		return OUTCOME_FAILED;
 	return (json_int_t)n_open > counted_nodes(a, "notReady") ? OUTCOME_OPEN
 								 : OUTCOME_APPLIED;
@@ -194,6 +196,49 @@ static void print_withdrawn(const struct applied *a)
 	print_number_unlisted(n);
 }
 
+static void print_network(const struct applied *a, const json_t *network)
+{
+	json_auto_t *health = health_of(a, network);
+	const char *name = text_at(network, "name"), *message = text_at(health, "message");
+
+	if (!is_working(health))
+		print_object("network", name,
+			json_integer_value(json_at(network, "nodes", "offering")) == 0
+				? "is offered by no node"
+				: "fails",
+			message);
+	else if (*message)
+		print_object("network", name, "has a problem", message);
+	JSON_FOR_EACH (problem, json_object_get(network, "problems"))
+		if (json_is_string(problem) && !str_equal(json_string_value(problem), message))
+			print_object(
+				"network", name, "has a problem", json_string_value(problem));
+}
+
+/* For pools, and for networks that no operator judges. */
+static void print_failing_nodes(const struct applied *a)
+{
+	size_t n = 0;
+
+	JSON_FOR_EACH_MEMBER (name, object, a->nodes.objects) {
+		const json_t *condition =
+			find_condition(json_object_get(object, "status"), CONDITION_HEALTHY);
+
+		if (condition && n++ < MAX_LISTED_NODES)
+			print_object("node", name, "has pods whose network fails",
+				text_at(condition, "message"));
+	}
+	print_number_unlisted(n);
+}
+
+static bool has_failing_network(const struct applied *a)
+{
+	JSON_FOR_EACH (network, network_statuses(a))
+		if (json_object_get(network, "podsFailing"))
+			return true;
+	return false;
+}
+
 static void print_rollout(const struct applied *a)
 {
 	const json_t *rollout = current_rollout(a);
@@ -210,14 +255,8 @@ static void print_rollout(const struct applied *a)
 	else if (counted_nodes(a, "selected") == 0)
 		state = "selects no node: check its nodeSelector";
 	print_object("ClusterConfig", a->config_name, state, text_at(rollout, "message"));
-	JSON_FOR_EACH (network, network_statuses(a)) {
-		if (is_offered_nowhere(network))
-			print_object("network", text_at(network, "name"),
-				"is offered by no node", "");
-		JSON_FOR_EACH (problem, json_object_get(network, "problems"))
-			print_object("network", text_at(network, "name"), "has a problem",
-				json_is_string(problem) ? json_string_value(problem) : "");
-	}
+	JSON_FOR_EACH (network, network_statuses(a))
+		print_network(a, network);
 }
 
 static void print_result(const struct applied *a)
@@ -234,6 +273,7 @@ static void print_result(const struct applied *a)
 		print_rollout(a);
 	print_nodes(a, REPORT_REFUSED, "refuses its configuration");
 	print_nodes(a, REPORT_LOST_NETWORK, "has lost a network");
+	print_nodes(a, REPORT_CUT_OFF, "has running pods that are cut off since a change");
 	print_nodes(a, REPORT_PENDING, "has not applied its configuration");
 	print_nodes(a, REPORT_LACKS_AS_BEFORE, "has not applied its configuration");
 	print_nodes(a, REPORT_LACKS_NETWORK,
@@ -243,8 +283,14 @@ static void print_result(const struct applied *a)
 	print_nodes(a, REPORT_NONE,
 		"has never reported, and is ignored; netclaim may not run there");
 	print_withdrawn(a);
+	if (!has_failing_network(a))
+		print_failing_nodes(a);
 	if (outcome_of(a) != OUTCOME_APPLIED)
-		(void)puts("the configuration is not applied");
+		(void)puts(
+			has_failing_network(a) &&
+					str_equal(text_at(current_rollout(a), "status"), "True")
+				? "the configuration is rolled out, but the network of running pods fails"
+				: "the configuration is not applied");
 	else if (json_object_size(a->nodes.objects) == 0)
 		(void)puts("no node has a configuration");
 	else

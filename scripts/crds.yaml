@@ -104,8 +104,9 @@ definitions:
             with those of another node, and is absent otherwise. PodsHaveAddresses is False while a pod waits for an
             address from ranges that the operator divides, and is absent if there are no such ranges. PoolsHaveDevices is
             False while a pool takes no device, and is absent otherwise. NetworksOffered is False while a network has no
-            device on this node, and is absent without networks. Stalled is True while the configuration is invalid or has taken a
-            network from the node, and is absent otherwise.
+            device on this node, and is absent without networks. NetworksHealthy is False while the networks of running pods
+            fail, and is absent otherwise. Stalled is True while the configuration is invalid, has taken a
+            network from the node or has cut running pods off, and is absent otherwise.
           type: array
           x-kubernetes-list-type: map
           x-kubernetes-list-map-keys: [type]
@@ -148,6 +149,48 @@ definitions:
                 description: "Only in the condition PodsHaveAddresses: the number of waiting claims, by address pool."
                 type: object
                 additionalProperties: {type: integer}
+              otherHosts:
+                <<: *texts
+                description: >-
+                  Only in the condition PodsHaveAddresses: those of addressesInUse that belong to another host or to the node itself.
+              knownRouters:
+                type: array
+                x-kubernetes-list-type: atomic
+                description: >-
+                  Only in the condition Accepted of a NodeConfig: the routers and gateways that have answered pods of the node, so
+                  that the node reports their silence after a reboot, too. At most 256.
+                items:
+                  description: One router or gateway.
+                  type: object
+                  properties:
+                    pool:
+                      description: Name of the network or pool.
+                      type: string
+                    vlan:
+                      description: The VLAN, if a claim has chosen it.
+                      type: integer
+                    address:
+                      description: The IP address.
+                      type: string
+                    replaces:
+                      description: Set if it has never answered, and has taken the place of this address, which had.
+                      type: string
+              failures:
+                type: array
+                x-kubernetes-list-type: atomic
+                description: >-
+                  Only in the condition NetworksHealthy of a NodeConfig: why running pods fail, the gravest cause first. At most 32.
+                  A change of the pods alone is written after ten seconds.
+                items:
+                  description: The pods that have the same network, parent and cause.
+                  type: object
+                  properties:
+                    network: {description: Name of the network or pool., type: string}
+                    cause: {description: "The problem, such as no-carrier or router-lost.", type: string}
+                    pods: {description: The number of these pods., type: integer}
+                    pod: {description: "The first of them, as NAMESPACE/NAME.", type: string}
+                    parent: {description: "The parent, if it has several pods and all of them fail for this cause.", type: string}
+                    message: {description: "Which pods fail, and why.", type: string}
               lacks:
                 type: array
                 x-kubernetes-list-type: atomic
@@ -280,6 +323,8 @@ definitions:
             message: {description: What the node has reported., type: string}
             attempt: {description: A hash of the spec and of the annotation netclaim-retry., type: string}
             variant: {description: A hash of the part of the spec that the node's labels select., type: string}
+            podsCutOff: {description: "The number of the node's running pods that the change has cut off, if that is the cause.", type: integer}
+            undone: {description: "True if all nodes get the last good spec because of these pods.", type: boolean}
         podsLeftByMultus:
           description: >-
             The pods of the cluster that have Multus's annotation but no claim for it, so that a new sandbox would lack their networks.
@@ -299,6 +344,18 @@ definitions:
             type: object
             properties:
               name: *network-name
+              health:
+                description: The one result for the network, which helm test and kubectl netclaim show.
+                type: object
+                properties:
+                  result:
+                    description: >-
+                      bad if the network of running pods fails, or if no node offers it; warning if it works but needs attention;
+                      in-progress while a rollout has brought it to no node; not-checked if it selects no node; otherwise good.
+                    type: string
+                  reason: {description: "The cause as one word, such as RouterLost, NoNRI or Healthy.", type: string}
+                  message: {description: "The cause for people, after the name of the node that reports it.", type: string}
+              podsFailing: {description: Running pods whose network fails; absent if there are none., type: integer}
               nodes:
                 description: The nodes of the network.
                 type: object

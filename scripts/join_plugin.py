@@ -33,7 +33,7 @@ def as_lines(match: re.Match[str]) -> str:
 
 
 def expanded(name: str) -> str:
-    text = re.sub(r"'@([\w/. ]+\.(?:awk|tmpl|sh))'", as_word, without_license(name))
+    text = re.sub(r"'@([\w/. ]+\.(?:awk|tmpl|sh|txt))'", as_word, without_license(name))
     return re.sub(r"^# include (\S+)\n", as_lines, text, flags=re.MULTILINE)
 
 

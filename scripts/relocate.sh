@@ -25,7 +25,7 @@ expose() {
 		/usr/* | /etc/*) continue ;;
 		/home/* | /root/*) sed -i 's/^ProtectHome=yes$/ProtectHome=tmpfs/' "$unit" ;; # with yes, nothing can be mounted there
 		esac
-		echo "BindReadOnlyPaths=-$directory" >>"$unit"
+		printf '%s\n' '[Service]' "BindReadOnlyPaths=-$directory" >>"$unit" # the unit's last section may be another
 	done
 }
 

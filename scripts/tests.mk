@@ -31,6 +31,7 @@ WRAP_cluster_plan := $(call wrap,nl_address_list_all node_reach_of node_pod_subn
 WRAP_link_routes := $(call wrap,nl_route_find nl_route_add nl_route_prepend nl_route_del nl_link_get_by_index)
 WRAP_nl := $(call wrap,now_ms)
 WRAP_nl_vf := $(call wrap,nl_talk)
+WRAP_node_net := $(call wrap,node_addresses_list node_addresses_drain)
 WRAP_http := $(call wrap,uv_timer_start)
 WRAP_rpc_client := $(call wrap,uv_timer_start uv_now)
 WRAP_rpc_conn := $(call wrap,uv_timer_start)

@@ -21,7 +21,7 @@ struct statctl_options {
 	const char *driver; /* NULL: not specified */
 	const char *node, *sysfs_root;
 	int64_t wait_s, sample;
-	bool cluster;
+	bool cluster, takes_last_device;
 	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict, from_stdin;
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
@@ -65,6 +65,7 @@ static const struct cli_option options_table[] = {
 	{OPTION(0, "cluster", cluster, CLI_FLAG, NULL, "work on a cluster, through the kubectl plugin that has started statctl")},
 	{OPTION(0, "node", node, CLI_TEXT, "NODE", "with --cluster: the node to plan for, to test on, or to report on")},
 	{OPTION(0, "sample", sample, CLI_UINT, "NODES", "on how many nodes test tries each network"), .min = 1, .max = MAX_OWN_PODS},
+	{OPTION(0, "last-device", takes_last_device, CLI_FLAG, NULL, "let test take a node's last free device of a network")},
 	{OPTION(0, "sysfs-root", sysfs_root, CLI_PATH, "DIR", "where plan finds the host's sysfs")},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},
@@ -150,6 +151,7 @@ static int run(const struct command *command, const struct statctl_options *o, c
 		.node = o->node,
 		.sysfs_root = o->sysfs_root,
 		.sample = o->sample,
+		.takes_last_device = o->takes_last_device,
 		.multus = &o->multus,
 		.isolates_namespaces = o->isolates_namespaces,
 	};
@@ -190,6 +192,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"cluster", o->cluster, OPTION_CLUSTER},
 		{"node", o->node != NULL, OPTION_CLUSTER},
 		{"sample", o->sample != DEFAULT_SAMPLE, OPTION_TEST},
+		{"last-device", o->takes_last_device, OPTION_TEST},
 		{"sysfs-root", o->sysfs_root != NULL, OPTION_PLAN},
 		{"watch", o->watch, OPTION_WATCH},
 		{"reconnect", o->reconnect, OPTION_RECONNECT},

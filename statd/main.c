@@ -50,6 +50,9 @@ static const struct cli_option options_table[] = {
 		"SECONDS",
 		"how long draplugind or nrihookd may be missing before statd withdraws devices from the scheduler"),
 		.max = WITHDRAW_AFTER_MAX_S},
+	{CLI_OPTION(struct statd_options, watch_interval_ms, "watch-interval", CLI_SECONDS,
+		"SECONDS", "how often statd checks the network of each running pod; 0 is never"),
+		.max = WATCH_INTERVAL_MAX_S},
 	{CLI_OPTION(struct statd_options, wait_for_status, "wait-for-status", CLI_FLAG, NULL,
 		"answer the kubelet only after the claim's status is written")},
 	{CLI_OPTION(struct statd_options, user, "user", CLI_TEXT, "USER[:GROUP]",
@@ -119,6 +122,7 @@ int main(int argc, char **argv)
 		.prepare_wait_s = PREPARE_WAIT_S,
 		.status_delay_ms = STATUS_ATTACH_MS,
 		.withdraw_after_s = WITHDRAW_AFTER_S,
+		.watch_interval_ms = INT64_C(1000) * WATCH_INTERVAL_S,
 	};
 	const struct privileges *privileges;
 	struct identity who = {0};

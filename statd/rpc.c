@@ -25,6 +25,7 @@
 #include "statd/offer/offer.h"
 #include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/config_file.h"
+#include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/query.h"
 #include "statd/status/traffic.h"
@@ -180,6 +181,7 @@ static void serve_manager_devices(
 		"inventory published");
 	s->life->check_ready(s);
 	db_commit(s->tables.db);
+	empty_pools_update(s);
 	examples_update(s);
 	settle_parents(s);
 	rpc_reply(call, &none, NULL);
@@ -475,6 +477,7 @@ static const struct rpc_service query_services[] = {
 	{API_TABLE_WATCH, query_watch},
 	{API_STATUS, query_status},
 	{API_POOLS, query_pools},
+	{API_CONFIG, query_config},
 	{API_HISTORY, serve_history},
 	{API_MONITORS, query_monitors},
 	{API_TRAFFIC, serve_traffic},

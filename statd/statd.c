@@ -23,6 +23,7 @@
 #include "statd/goals/runner.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/upkeep/settle.h"
+#include "statd/upkeep/watch.h"
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"
@@ -353,6 +354,7 @@ static void close_all(struct statd *s)
 {
 	table_unwatch(s->watches[0]);
 	table_unwatch(s->watches[1]);
+	watch_close(s);
 	traffic_close(s);
 	examples_close(s);
 	for (int i = 0; i < SOCKET_MAX; i++) {
@@ -404,6 +406,7 @@ void statd_start(struct statd *s)
 	s->publisher.ctx = s;
 	s->watches[0] = table_watch(s->tables.devices, on_table_changed, s);
 	s->watches[1] = table_watch(s->tables.allocations, on_table_changed, s);
+	watch_start(s);
 	serve(s, SOCKET_QUERY);
 	metrics_endpoint_start(s->metrics_endpoint, s->loop, scrape, s);
 	daemon_ready(&s->daemon);

@@ -45,9 +45,14 @@ instance_of() {
 	printf '%s\n' "${1%.service}"
 }
 
-# Whether a process, such as a container, is in the holder's network namespace.
+# Whether a process, such as a container, is in the holder's network namespace. The processes of
+# netclaim's own units do not count: netnsd enters the namespace whenever it checks an interface.
 is_inhabited() {
-	[ -n "$(ip netns pids "$(instance_of "$1")" 2>/dev/null)" ]
+	for pid in $(ip netns pids "$(instance_of "$1")" 2>/dev/null); do
+		groups=$(cat "/proc/$pid/cgroup" 2>/dev/null) || continue # the process has ended
+		printf '%s\n' "$groups" | grep -q '/netclaim[-@][^/]*\.service' || return 0
+	done
+	return 1
 }
 
 delete_namespace() {

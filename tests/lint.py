@@ -18,7 +18,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[1]
 JOBS = f"-j{os.cpu_count()}"
 RELEASE = ROOT / "build/release"
 CODE = {".c", ".h", ".mk", ".proto", ".py", ".sh"}
-WORDS = ("iif", "nd", "te")  # that codespell takes for misspelt
+# Words that codespell takes for misspelt, or that tests misspell on purpose.
+WORDS = ("iif", "nd", "te", "coo", "noo", "alo", "netwroks", "opertor")
 # Files that this commit has are older than the checks of format, types and circles, and are left as they are.
 OLD_FILES = "1594f87"
 OLD_TESTS = "d362fe0"  # the same for the check that tests use the one harness

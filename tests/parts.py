@@ -22,8 +22,12 @@ BOOTS = "test_booted_debian.py"
 WITH_BUILDAH, WITH_DOCKER = "test_containerfile", "test_docker_build"
 PROGRAMS = "integration/programs"
 NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
+WATCH = "integration/watch"
+NO_WATCH = f"--ignore={suites.TESTS / WATCH}"  # so have its long tests
 WALKS = ("model", "attack", "crash")
 TOOLS = [ARM64.relative_to(suites.ROOT) / name for name in emulated.TOOLS]
+PLANS = "integration/networks/test_plan_of_every_field.py"
+NO_PLANS = f"--ignore={suites.TESTS / PLANS}"
 NO_WALKS = tuple(name for name in suites.DIRECTORIES if name not in WALKS)
 
 
@@ -50,7 +54,8 @@ def shards(name, count):
 
 
 def integration(name, directories):
-    return [suite(name, suites.integration, select=[*REST, NO_PROGRAMS], directories=directories)]
+    select = [*REST, NO_PROGRAMS, NO_WATCH, NO_PLANS]
+    return [suite(name, suites.integration, select=select, directories=directories)]
 
 
 def sanitized(name, shard):
@@ -84,6 +89,15 @@ PARTS = {
             ]
         ],
         ("programs", "vm"),
+    ),
+    "watch": Watched(
+        "breakages with default settings, a real Prometheus, 1,000 rounds of healthy networks",
+        [[suite("watch", suites.integration, select=REST, directories=[WATCH])]],
+        ("programs",),
+    ),
+    "plans": Watched(
+        "a change of each field: planned, applied, and followed by a reboot",
+        [[suite("plans", suites.integration, select=REST, directories=[PLANS])]],
     ),
     "cluster": Watched(
         "long tests with an API server; kills and waiting pods under real kubelets",

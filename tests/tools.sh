@@ -5,6 +5,7 @@
 #
 #	ruff, universalmutator      from PyPI
 #	promtool, docker-registry   from Debian's packages
+#	prometheus                  the same
 #	docker                      the same; the engine and its runtimes are beside it
 #	actionlint, helm3, krew     from conda-forge if there is micromamba, or else built from their Go modules
 #	go                          from Debian's backports, if the machine has no Go that can build Kubernetes
@@ -14,7 +15,7 @@ set -euo pipefail
 
 # helm3 is the oldest version that the manual supports
 declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.26 [promtool]=$codename [docker-registry]=$codename
-	[docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1)
+	[prometheus]=$codename [docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1)
 tools=$cache/tools
 PATH=$tools/bin:$PATH:/usr/local/go/bin
 
@@ -50,6 +51,7 @@ fetch() {
 		;;
 	promtool) # from Debian 13 on it has a package of its own
 		from_debian "$codename" usr/bin/promtool "$([ "$codename" = bookworm ] && echo prometheus || echo promtool)" ;;
+	prometheus) from_debian "$codename" usr/bin/prometheus prometheus ;;
 	docker-registry) from_debian "$codename" usr/bin/docker-registry docker-registry ;;
 	docker) # from Debian 13 on the client has a package of its own
 		# shellcheck disable=SC2046 # no word, or one

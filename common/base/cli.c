@@ -94,6 +94,7 @@ static void put_default(struct buf *b, const struct cli_option *o, const void *v
 		if (*(const int64_t *)value >= o->min) /* a lower value means that the option is off */
 			buf_printf(b, " (default: %lld)", (long long)*(const int64_t *)value);
 		break;
+	case CLI_SECONDS: buf_printf(b, " (default: %g)", (double)*(const int64_t *)value / 1000); break;
 	case CLI_TEXT:
 	case CLI_PATH: {
 		const char *text = *(const char *const *)value;
@@ -111,7 +112,7 @@ static void put_doc(struct buf *b, const struct cli_option *o, const void *defau
 		buf_puts(b, ": ");
 		put_choices(b, o->choices);
 	}
-	if (o->type == CLI_UINT)
+	if (o->type == CLI_UINT || o->type == CLI_SECONDS)
 		buf_printf(b, ", %lld to %lld", (long long)o->min, (long long)o->max);
 	put_default(b, o, (const char *)defaults + o->offset);
 }
@@ -324,6 +325,20 @@ static void apply_text(const struct cli *cli, const struct cli_option *o, const 
 	*value = given;
 }
 
+/* At most three digits may follow the point. */
+static bool parse_seconds(const char *text, int64_t max_s, int64_t *ret_ms)
+{
+	const size_t n_whole = strcspn(text, ".");
+	const char *fraction = text + n_whole + (text[n_whole] == '.');
+	const size_t n_fraction = strlen(fraction);
+	cleanup_free char *digits = NULL;
+
+	if (n_whole == 0 || n_fraction > 3)
+		return false;
+	digits = xasprintf("%.*s%s%s", (int)n_whole, text, fraction, &"000"[n_fraction]);
+	return parse_i64(digits + MIN(strspn(digits, "0"), strlen(digits) - 1), 0, max_s * 1000, ret_ms) == 0;
+}
+
 static void apply(
 	const struct cli *cli, const struct cli_option *o, const char *given, void *value)
 {
@@ -342,6 +357,11 @@ static void apply(
 		if (parse_i64(given, o->min, o->max, value) < 0)
 			wrong(cli, "option --%s: \"%s\" is not a number from %lld to %lld",
 				o->name, given, (long long)o->min, (long long)o->max);
+		break;
+	case CLI_SECONDS:
+		if (!parse_seconds(given, o->max, value))
+			wrong(cli, "option --%s: \"%s\" is not a number of seconds from 0 to %lld, such as 30 or 0.5",
+				o->name, given, (long long)o->max);
 		break;
 	}
 }

@@ -18,6 +18,7 @@ enum cli_type {
 	CLI_PATHS, /* struct strlist; may be given several times */
 	CLI_FLAG, /* bool */
 	CLI_UINT, /* int64_t within min..max */
+	CLI_SECONDS, /* int64_t milliseconds, given as up to max seconds with an optional fraction */
 };
 
 struct cli_option {
@@ -27,7 +28,7 @@ struct cli_option {
 	size_t offset;       /* in the options struct */
 	const char *arg;     /* placeholder in --help, NULL for flags */
 	const char *doc;     /* one line; the default is appended to it */
-	int64_t min, max;    /* CLI_UINT */
+	int64_t min, max;    /* CLI_UINT, CLI_SECONDS */
 	const char *choices; /* CLI_TEXT: the allowed values, "a|b|c"; NULL: any */
 };
 

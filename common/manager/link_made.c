@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/link_made.h"
 
+#include <errno.h>
 #include <string.h>
+
+#include "common/manager/checks/link_count.h"
 
 int link_get_named(struct nl *host, const char *name, struct link_info *ret, struct err *err)
 {
@@ -20,6 +23,20 @@ int link_delete_made(struct nl *pod, const char *mark, const struct link_origin 
 	if (link_find_made(pod, mark, origin, if_name, &link, err) == 0 && nl_link_del(pod, link.ifindex, err) == 0)
 		return 0;
 	return err->kind == ERR_NOT_FOUND ? 1 : -1;
+}
+
+int link_delete_at_place(struct nl *host, const struct link_place *place, const char *mark, struct err *err)
+{
+	cleanup_link_info struct link_info link = {0};
+	int rc = link_at_place(host, place, &link, err);
+
+	if (rc == 0 && link_mark_is(link.alias, mark)) {
+		nl_look_into(host, (int)place->netns_id.v);
+		rc = nl_link_del(host, link.ifindex, err);
+		nl_look_back(host);
+	}
+	/* EINVAL: no namespace has that number (rtnl_get_net_ns_capable(), net/core/rtnetlink.c) */
+	return rc == 0 || err->kind == ERR_NOT_FOUND || err->sys == EINVAL ? 0 : -1;
 }
 
 /* It was nothing but its name and its number. */

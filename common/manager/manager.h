@@ -60,10 +60,11 @@ struct manager_device {
 	const char *name;
 	void *state; /* decoded and checked; the operation may change it */
 	char mark[LINK_MARK_SIZE]; /* the alias of its link */
+	bool reads_anew;  /* verify must not use what it has read earlier */
 	bool is_prepared; /* according to statd; false unless uses_prepared */
 	int pod_socket;   /* for attach and detach: a netlink socket in the pod, of the family that
 			   * the type declares */
-	char *note;       /* setup and recover may set it: what the pod will lack */
+	char *note;       /* setup and recover may set it: what the pod will lack. stand_in: what it could not try */
 	/* attach may set it: the parent's MTU when the link's MTU was last set. If it is unset, the MTU
 	 * in the allocation's view is used instead. */
 	struct rec_int fitted_mtu;
@@ -175,6 +176,9 @@ struct manager_ops {
 	/* NULL if no device can be lost. Compares an allocation with the kernel, and changes nothing there. Called for the devices in
 	 * host->suspects, and after restore(). A read that fails is a failure, not a verdict. */
 	int (*verify)(void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
+	/* NULL if verify() compares no port. Gives the port its claim's settings again, and leaves the device in its pod. *ret,
+	 * which is zeroed, gets how the port had differed. */
+	int (*mend)(void *ctx, struct manager_device *d, struct port_state *ret, struct err *err);
 	/* NULL, or returns a hash of what else the device's link in its pod depends on, and sets the MTU of its parent. The
 	 * manager suspects the device when these change: link_view.h. */
 	uint64_t (*view)(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu);

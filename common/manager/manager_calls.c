@@ -4,6 +4,7 @@
  * the table at the end, which serve() runs.
  */
 #include "common/manager/link_view.h"
+#include "common/manager/link_made.h"
 #include "common/manager/link_stand_in.h"
 #include "common/manager/manager_internal.h"
 
@@ -279,6 +280,24 @@ static void inspect_gids(struct manager *m, const struct link_inspection *k, str
 	link_gids_find(k, dir, to);
 }
 
+/* A port that differs explains a silent router. statd is notified, so that it has the port mended. */
+static void inspect_port(struct manager *m, const struct device_alloc *a, struct link_findings *to)
+{
+	cleanup_manager_device struct manager_device d = {0};
+	struct device_verdict verdict = {0};
+	struct err none;
+
+	if (!m->ops->mend || manager_device_open(m->ops, m->host, a, &d, &none) < 0)
+		return;
+	d.reads_anew = true;
+	if (m->ops->verify(m->ctx, &d, &verdict, &none) == 0 && verdict.port && verdict.port->difference) {
+		difference_add(&to->differences, PART_LINK, "a program on the node has changed the VF's port to %s",
+			verdict.port->difference);
+		suspects_add(&m->host->suspects, d.name);
+	}
+	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
+}
+
 /* A link that can do without advertised routers gets its watch only now, so that no attach pays for it. */
 static int serve_inspect(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
@@ -293,6 +312,8 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 		suspects_add(&m->host->suspects, r->allocation->device->name);
 	if (link_inspect(&k, found, err) < 0)
 		return -1;
+	if (r->description || (found->router_answers.set && !found->router_answers.v))
+		inspect_port(m, r->allocation, found);
 	if (r->description && found->addresses.n > 0)
 		inspect_gids(m, &k, found);
 	return 0;
@@ -468,6 +489,9 @@ static int serve_try(struct manager *m, const void *request, int *fds, void *res
 	if (attach_mode(a) == ATTACH_ENTER)
 		rc = check_offered(m, a->allocation, false, err) < 0 ? -1 : m->ops->stand_in(m->ctx, &mv.device, a->if_name, &mv.ends, err);
 	r->has_link = (struct rec_bool){rc == 0, true};
+	r->untried = take_ptr(mv.device.note);
+	if (r->untried)
+		str_sanitize(r->untried);
 	return rc != 0 ? MIN(rc, 0) : link_stand_in_set_up(&mv.ends, mv.device.mark, a, err);
 }
 
@@ -524,6 +548,9 @@ static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED
 	if (manager_device_open(m->ops, m->host, request, &d, err) < 0)
 		return -1;
 	rc = m->ops->reclaim(m->ctx, &d, err);
+	/* A container can keep the namespace of an ended sandbox alive, and with it the link and its addresses. */
+	if (rc > 0 && d.alloc->link && link_delete_at_place(&m->host->nl, d.alloc->link, d.mark, err) < 0)
+		rc = -1;
 	settle(m, &d);
 	r->not_found = (struct rec_bool){rc > 0, rc > 0};
 	return rc;
@@ -580,6 +607,15 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 static int serve_verify(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	return manager_verify(m, request, result, err);
+}
+
+static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+{
+	cleanup_manager_device struct manager_device d = {0};
+
+	if (!m->ops->mend)
+		return err_set(err, ERR_INVALID, "manager '%s' does not support device.mend", m->ops->type->name);
+	return manager_device_open(m->ops, m->host, request, &d, err) < 0 ? -1 : m->ops->mend(m->ctx, &d, result, err);
 }
 
 static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
@@ -645,6 +681,7 @@ static const struct {
 	[API_DEVICE_RECLAIM] = {serve_reclaim,
 		{"device reclaimed", "nothing of the device is on the host"}},
 	[API_DEVICE_VERIFY] = {serve_verify, {NULL}},
+	[API_DEVICE_MEND] = {serve_mend, {NULL}},
 	[API_DEVICE_WATCH] = {serve_watch, {NULL}},
 	[API_DEVICE_INSPECT] = {serve_inspect, {NULL}},
 	[API_DEVICE_AUDIT] = {serve_audit, {NULL}},
@@ -739,6 +776,7 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_DETACH, serve},
 	{API_DEVICE_RECLAIM, serve},
 	{API_DEVICE_VERIFY, serve},
+	{API_DEVICE_MEND, serve},
 	{API_DEVICE_WATCH, serve},
 	{API_DEVICE_INSPECT, serve},
 	{API_DEVICE_AUDIT, serve},

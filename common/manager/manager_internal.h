@@ -53,7 +53,7 @@ rpc_handler manager_on_configure, manager_on_restore;
 
 /* --- manager_calls.c ---------------------------------------------------------------------- */
 
-#define N_MANAGER_CALLS 21
+#define N_MANAGER_CALLS 22
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
 /* *ret is zeroed. */
 int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);

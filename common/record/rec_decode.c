@@ -584,9 +584,9 @@ static int refuse_unknown(
 		return fail(d, at, "is not a field of %s; did you mean %s?", desc->name, names.data + strlen(" or "));
 	}
 	put_field_names(&names, desc);
-	return fail(d, at, "is not a field of %s; these are: %s%s%s%s", desc->name,
-		names.data ? names.data : "none", nearest ? "; did you mean " : "",
-		nearest ? nearest : "", nearest ? "?" : "");
+	if (nearest) /* first, because a long list is cut off */
+		return fail(d, at, "is not a field of %s; did you mean %s? The fields are: %s", desc->name, nearest, names.data);
+	return fail(d, at, "is not a field of %s; these are: %s", desc->name, names.data ? names.data : "none");
 }
 
 /* Whether one of the next pairs has the same name in another case. */

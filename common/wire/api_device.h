@@ -8,6 +8,7 @@
 #include "common/wire/access.h"
 #include "common/wire/allocation_state.h"
 #include "common/wire/file_numbers.h"
+#include "common/wire/next_hops.h"
 #include "common/wire/problems.h"
 
 /* --- records of devices ------------------------------------------------------------------- */
@@ -298,11 +299,14 @@ struct alloc_row {
 	struct link_view *view;
 	struct rec_int cluster_hash; /* of the cluster's subnets */
 	struct udp_answers *answers; /* NULL: its link needs none */
+	struct row_routers *routers; /* NULL: no inspection has found a router or gateway */
 	struct address_probe *probe; /* NULL: no probe awaits an answer */
 	struct rec_bool
 		is_lease_new; /* no pod has used `leased` yet, so the first attach need not ask the server */
 	struct rec_bool
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
+	/* Set while it has PROBLEM_ALTERED. True if the pod cannot reach its network because of that. */
+	struct rec_bool is_cut_off;
 	struct rec_bool lacks_host_route; /* note says why the node has no route to its link */
 	struct rec_bool is_note_harmless; /* as in struct device_attach_result */
 };

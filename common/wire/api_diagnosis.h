@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * What is observed in a running pod: the records of device.inspect, netns.inspect and netns.probe. The method diagnose
- * returns all of it. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
+ * What is observed in a running pod: the records of device.inspect, netns.inspect, netns.probe and netns.look. The
+ * method diagnose returns the first three. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
  */
 
 #include "common/wire/api_manager.h"
@@ -102,6 +102,27 @@ struct netns_findings {
 struct netns_probe {
 	struct rec_int ifindex;
 	struct strlist addresses;
+	struct rec_bool spares_stack;
+};
+
+/* --- netns.look --------------------------------------------------------------------------- */
+
+/* One look of the watch (statd/upkeep/watch.h). */
+struct netns_look {
+	struct rec_int ifindex;
+	const char *if_name;
+	struct strlist addresses;
+	struct next_hops next_hops;
+	struct rec_bool asks_rivals, shares_mac, spares_siblings;
+	struct rec_int fresh_ms;
+	struct netns_verify *tables;
+};
+struct look_findings {
+	struct rec_bool is_up, has_carrier, is_port, has_xdp;
+	struct rec_bool lacks_address, lacks_table;
+	struct next_hops next_hops;
+	struct strmap rivals;
+	struct rec_int n_probes;
 };
 
 /* --- device.inspect ----------------------------------------------------------------------- */
@@ -127,6 +148,8 @@ struct link_findings {
 	char *unasked;
 	char *other_subnet, *router, *router_mac;
 	struct rec_bool router_answers, router_answers_node;
+	struct next_hops next_hops;
+	struct rec_bool is_intercepted;
 	/* of the destination */
 	char *route_link, *route_gateway;
 	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;

@@ -190,7 +190,7 @@ RECORD(rec_run_start, struct run_start, "run", NULL, "a command that needs devic
 	REC_BOOL(struct run_start, is_transient, "transient", REC_OPTIONAL,
 		"the command is no service, so its addresses are forgotten first"),
 	REC_BOOL(struct run_start, is_waiting, "waiting", REC_OPTIONAL,
-		"the command was refused before, and reports each new cause itself"));
+		"the command has no devices, was refused before, and reports each new cause itself"));
 
 RECORD(rec_run_end, struct run_end, "run", NULL, "a command that has ended",
 	REC_STR(struct run_end, uid, "uid", REC_OPTIONAL, MAX_RUN_UID, check_dns_label,

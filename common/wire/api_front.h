@@ -113,7 +113,7 @@ struct run_start {
 	const char *uid;
 	struct REC_LIST(struct run_claim) claims;
 	struct rec_bool is_transient; /* the command is no service */
-	struct rec_bool is_waiting;   /* it was refused before */
+	struct rec_bool is_waiting;   /* it has no devices, and was refused before */
 };
 struct run_end {
 	const char *uid; /* may be NULL: that of the connection's command */

@@ -36,7 +36,7 @@
 int check_ip_span(const char *text, struct err *err);
 
 /* api_manager.c */
-extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
+extern const struct rec_desc rec_manager_hello, rec_manager_hello_result, rec_port_state,
 	rec_manager_record, rec_alloc_list, rec_restore_result, rec_device_result,
 	rec_device_free_result, rec_device_try_result, rec_name_list, rec_name_list_result, rec_device_appeared,
 	rec_device_probe, rec_device_probe_result, rec_device_attach, rec_device_attach_result,
@@ -45,7 +45,8 @@ extern const struct rec_desc rec_manager_hello, rec_manager_hello_result,
 	rec_device_ask_result, rec_counters,
 	rec_device_count, rec_device_count_result;
 /* api_diagnosis.c */
-extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_probe;
+extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_probe,
+	rec_netns_look, rec_look_findings;
 /* api_netns.c */
 extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
 	rec_netns_filter, rec_netns_guard, rec_netns_drops, rec_netns_verify;
@@ -60,5 +61,6 @@ extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_
 	rec_pod_sync, rec_pod_sync_result, rec_container_numa, rec_config_reload;
 /* api_query.c */
 extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_event,
-	rec_status_result, rec_pools_result, rec_history_result, rec_monitors_result,
+	rec_status_result, rec_pools_result, rec_config_result, rec_history_result,
+	rec_monitors_result,
 	rec_diagnose_request, rec_traffic_result;

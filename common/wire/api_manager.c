@@ -113,7 +113,9 @@ RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
 
 RECORD(rec_device_try_result, struct device_try_result, "tried device", NULL, "answer to try",
 	REC_BOOL(struct device_try_result, has_link, "hasLink", REC_OPTIONAL,
-		"whether the namespace has a stand-in for the device's link"));
+		"whether the namespace has a stand-in for the device's link"),
+	REC_STR(struct device_try_result, untried, "untried", REC_OPTIONAL, MAX_ERROR, NULL,
+		"the settings that only the real device can refuse; only while a manager plans"));
 
 RECORD(rec_name_list, struct name_list, "names", NULL, "names to be checked in a namespace",
 	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,
@@ -162,6 +164,15 @@ static RECORD(rec_other_link, struct other_link, "link", NULL,
 	REC_SUB(struct other_link, config, "config", REC_REQUIRED, struct device_config,
 		&rec_device_config, "its parameters"));
 
+static RECORD(rec_lost_addresses, struct lost_addresses, "lost addresses", NULL,
+	"what a link in a running pod has lost of the addresses that netclaim has given it",
+	REC_STRLIST(struct lost_addresses, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "in a request: those that may be restored"),
+	REC_INT(struct lost_addresses, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the link in the pod"),
+	REC_BOOL(struct lost_addresses, are_restored, "restored", REC_OPTIONAL,
+		"this call has restored them"));
+
 RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device and a sandbox",
 	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
 		struct device_alloc, &rec_device_alloc, "what is attached"),
@@ -197,7 +208,10 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 	REC_SUB(struct device_attach, check, "check", REC_OPTIONAL, struct name_list,
 		&rec_name_list, "a device.check to do first"),
 	REC_SUB(struct device_attach, probe, "probe", REC_OPTIONAL, struct device_probe,
-		&rec_device_probe, "a device.probe to do afterwards"));
+		&rec_device_probe, "a device.probe to do afterwards"),
+	REC_SUB(struct device_attach, restore, "restore", REC_OPTIONAL, struct lost_addresses,
+		&rec_lost_addresses,
+		"look for lost addresses, and restore them if all are listed"));
 
 RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
 	"answer to attach",
@@ -232,7 +246,10 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 	REC_BOOL(struct device_attach_result, is_bridged, "bridged", REC_OPTIONAL,
 		"the link is a port of a bridge in the pod"),
 	REC_BOOL(struct device_attach_result, is_note_harmless, "noteIsHarmless", REC_OPTIONAL,
-		"the note names nothing that the claim requires"));
+		"the note names nothing that the claim requires"),
+	REC_SUB(struct device_attach_result, lost, "lost", REC_OPTIONAL, struct lost_addresses,
+		&rec_lost_addresses,
+		"answer to restore; unset: none, or the pod has taken the link over"));
 
 RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 	"an RDMA device and its interface",
@@ -246,6 +263,13 @@ RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 static RECORD(rec_link_addresses, struct link_addresses, "link", NULL, "a link in a pod",
 	REC_STRLIST(struct link_addresses, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
 		NULL, "that it has now"));
+
+RECORD(rec_port_state, struct port_state, "port", NULL,
+	"a device's port, compared with its claim",
+	REC_STR(struct port_state, difference, "difference", REC_OPTIONAL, MAX_ERROR, NULL,
+		"unset: the port has the claim's settings"),
+	REC_BOOL(struct port_state, is_cut_off, "cutOff", REC_OPTIONAL,
+		"the pod's frames no longer reach its network"));
 
 RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to verify",
 	REC_STR(struct device_verdict, lost, "lost", REC_OPTIONAL, MAX_ERROR, NULL,
@@ -261,7 +285,9 @@ RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to ve
 	REC_BOOL(struct device_verdict, is_ipv6_reset, "ipv6Reset", REC_OPTIONAL,
 		"the kernel resets the link's IPv6 sysctls after a small MTU, so statd must set them"),
 	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses,
-		&rec_link_addresses, "if it can get addresses from router advertisements"));
+		&rec_link_addresses, "if it can get addresses from router advertisements"),
+	REC_SUB(struct device_verdict, port, "port", REC_OPTIONAL, struct port_state,
+		&rec_port_state, "if its port was compared with its claim"));
 
 RECORD(rec_device_reclaim_result, struct device_reclaim_result, "reclaimed device", NULL,
 	"answer to reclaim",
@@ -328,7 +354,9 @@ RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
 		MAX_LINK_ADDRESSES, check_ip_prefix,
 		"address -> MAC address of the host that has it"),
 	REC_STR(struct device_ask_result, no_carrier, "noCarrier", REC_OPTIONAL, REC_MAX_TEXT,
-		NULL, "a link that could not ask"));
+		NULL, "a link that could not ask"),
+	REC_BOOL(struct device_ask_result, has_stack, "stack", REC_OPTIONAL,
+		"a program reads all frames of the link, so no host was asked (netns.probe)"));
 
 /* --- device.count ------------------------------------------------------------------------- */
 

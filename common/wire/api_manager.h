@@ -119,6 +119,14 @@ struct other_link {
 	struct device_config *config;
 };
 
+/* The addresses that netclaim has given a link in a running pod, and that the link has lost. */
+struct lost_addresses {
+	struct strlist addresses; /* "10.0.0.2/24" */
+	/* only in an answer */
+	struct rec_int ifindex;
+	struct rec_bool are_restored;
+};
+
 /* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
  * namespace already), moves it in, names it and brings it up. One that was kept down is brought
  * up by a second call. One that is up already gets what has changed. Detach takes the same. */
@@ -146,6 +154,8 @@ struct device_attach {
 	struct name_list *check; /* the request of a device.check to do first, or NULL */
 	struct device_probe
 		*probe; /* the request of a device.probe to do afterwards, or NULL */
+	/* Of an update. Unless it is NULL, the manager looks for lost addresses, and restores them if this lists them all. */
+	struct lost_addresses *restore;
 };
 /* The wire has the mode as two flags, in_place and keep_down. Only these functions use them. */
 enum attach_mode {
@@ -180,12 +190,14 @@ struct device_attach_result {
 	char *outdated; /* why a link that was there lacks a part of the change; NULL: it has all */
 	struct device_probe_result *probed;
 	struct udp_answers *answers; /* NULL: unchanged */
+	struct lost_addresses *lost; /* NULL: none, or the pod uses the link in its own way */
 };
 
 /* Try: takes the requests of an attach, for a device of the inventory that is not set up. */
 struct device_try_result {
 	struct rec_bool
 		has_link; /* the namespace has a stand-in now, under the name of the request */
+	char *untried;    /* why a pod could fail all the same; NULL: all was tried */
 };
 
 /* The RDMA device of an attached link follows it. */
@@ -235,8 +247,9 @@ struct device_ask {
 	struct strmap hosts; /* address -> MAC address, for those that are asked by unicast */
 };
 struct device_ask_result {
-	struct strmap answers; /* address -> MAC address of the host that has it */
-	char *no_carrier;      /* a link that could not ask; NULL: all could */
+	struct strmap answers;     /* address -> MAC address of the host that has it */
+	char *no_carrier;          /* a link that could not ask; NULL: all could */
+	struct rec_bool has_stack; /* of netns.probe: a program reads all frames of the link */
 };
 
 /* Traffic, as the pod sees it: RX is what it has received. */
@@ -277,6 +290,12 @@ struct link_addresses {
 	struct strlist addresses;
 };
 
+/* How the port of a device differs from what its claim has set. */
+struct port_state {
+	char *difference;           /* NULL: it does not */
+	struct rec_bool is_cut_off; /* the pod's frames no longer reach its network */
+};
+
 /* Verify: whether a prepared device still is as it was set up and attached. */
 struct device_verdict {
 	char *lost; /* what has happened to it; NULL: nothing */
@@ -288,6 +307,7 @@ struct device_verdict {
 		is_outdated; /* the manager's view differs from that of the allocation */
 	struct rec_bool is_ipv6_reset; /* the link needs an update with CHANGE_IPV6_RESET */
 	struct link_addresses *link;   /* of a link whose routers are watched; else NULL */
+	struct port_state *port;       /* NULL: it was not compared */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */

@@ -103,6 +103,10 @@ RECORD(rec_status_result, struct status_result, "status", NULL, "how the node's 
 		"what keeps the node from serving"),
 	REC_STRLIST(struct status_result, notes, "notes", REC_ALWAYS, 0, NULL,
 		"what a user should know besides"),
+	REC_STRLIST(struct status_result, silent_routers, "silentRouters", REC_OPTIONAL, 0, NULL,
+		"routers and gateways that have never answered running pods"),
+	REC_STRLIST(struct status_result, failures, "failures", REC_OPTIONAL, 0, NULL,
+		"the notes that are about running pods whose network fails"),
 	REC_STRLIST(struct status_result, left_open, "leftOpen", REC_OPTIONAL, 0, NULL,
 		"what the kernel cannot restrict, and for which processes"),
 	REC_INT(struct status_result, devices, "devices", REC_REQUIRED, 0, MAX_ANY_INT, "rows"),
@@ -159,6 +163,13 @@ RECORD(rec_pools_result, struct pools_result, "pools", NULL, "the configured poo
 		&rec_pool_status, "by name"),
 	REC_STRLIST(struct pools_result, unmatched, "unmatched", REC_ALWAYS, 0, NULL,
 		"devices that no pool takes"));
+
+RECORD(rec_config_result, struct config_result, "configuration", NULL,
+	"the configuration that is in force",
+	REC_OBJECT(struct config_result, spec, "spec", REC_REQUIRED,
+		"with its networks in both forms, and a hash for the settings of each IPAM plugin"),
+	REC_STR(struct config_result, cluster_id, "clusterID", REC_OPTIONAL, 0, NULL,
+		"from which stable MAC addresses are derived"));
 
 RECORD(rec_history_entry, struct history_entry, "history entry", NULL,
 	"what happened last to a claim or pod",

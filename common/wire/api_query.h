@@ -91,8 +91,10 @@ struct status_result {
 	struct rec_bool ready;
 	struct rec_bool standalone; /* it serves commands, and no pods */
 	struct REC_ENUM_OF(enum node_state) state;
-	struct strlist missing;   /* what keeps the node from serving, a sentence each */
-	struct strlist notes;     /* what a user should know besides, a sentence each */
+	struct strlist missing;  /* what keeps the node from serving, a sentence each */
+	struct strlist notes;    /* what a user should know besides, a sentence each */
+	struct strlist failures; /* the notes that are about running pods whose network fails */
+	struct strlist silent_routers;
 	struct strlist left_open; /* what the kernel cannot restrict, and for which processes */
 	struct rec_int devices, allocations, revision;
 	struct rec_int status_due; /* claims whose status in the store is still to be written */
@@ -125,6 +127,11 @@ extern const struct rec_desc rec_pool_status;
 struct pools_result {
 	struct REC_LIST(struct pool_status) pools;
 	struct strlist unmatched; /* devices that no pool takes */
+};
+
+struct config_result {
+	json_t *spec;     /* config_settings() */
+	char *cluster_id; /* NULL: it is not known yet */
 };
 
 /* A claim, or a pod without a claim's name and UID. */

@@ -5,8 +5,14 @@
 
 #include "common/record/rec.h"
 
-/* The code of a lack that a manager reports only while it plans: with this configuration it would supply what is missing. */
-#define LACK_PLANNED "planned"
+/* The codes of lacks that a manager reports only while it plans. */
+#define LACK_PLANNED      "planned" /* with this configuration it would supply what is missing */
+#define LACK_AFTER_REBOOT "after-reboot" /* the entry takes effect only then */
+#define LACK_IMPOSSIBLE                                                                        \
+	"impossible" /* the hardware cannot do it, even if the entry has devices */
+
+#define LACK_TOO_FEW_VFS    "too-few-vfs" /* the port cannot have as many as are configured */
+#define LACK_OTHER_VF_COUNT "other-vf-count" /* it has another number of them */
 
 struct lack {
 	char *code; /* what is wrong, such as "no-parent"; NULL: a daemon of release 0.5.0 has sent only the text */

@@ -69,6 +69,7 @@ struct manager_type {
 	const char *iface_group; /* NULL, or a field with which an element may repeat the key of another */
 	enum pod_socket socket;
 	bool moves_link; /* into the pod; but for a device that has no link on the host */
+	bool has_port; /* the node can change a device's settings from outside its pod, so the watch has it verified */
 	bool keeps_record; /* its configuration changes the node, and it undoes that: manager.record */
 	enum filter_use filter[FILTER_MAX];
 	unsigned kinds; /* enum device_kind: what its devices can be */

@@ -17,7 +17,9 @@ const char *const problem_names[] = {
 	[PROBLEM_IMPAIRED] = "impaired",
 	[PROBLEM_NO_CARRIER] = "no-carrier",
 	[PROBLEM_ROUTER_SILENT] = "router-silent",
+	[PROBLEM_ROUTER_LOST] = "router-lost",
 	[PROBLEM_CONFLICT] = "address-conflict",
+	[PROBLEM_ALTERED] = "altered",
 	[PROBLEM_FILTER] = "filter",
 	[PROBLEM_OUTDATED] = "outdated",
 	[PROBLEM_UDP_ANSWERS] = "udp-answers",
@@ -156,6 +158,7 @@ void problems_load(struct alloc_row *row)
 	cleanup_free char *note = before > strlen(SEPARATOR)
 					  ? xmemdup0(row->note, before - strlen(SEPARATOR))
 					  : NULL;
+	const struct problem *silence = row->routers ? row->routers->problem : NULL;
 	const struct rec_int unknown = {0};
 
 	put_entry(row, row->not_restored.v ? PROBLEM_NOT_RESTORED : PROBLEM_FAILED,
@@ -163,6 +166,8 @@ void problems_load(struct alloc_row *row)
 	put_entry(row, PROBLEM_NOT_CLEAN, row->not_clean, unknown);
 	if (file_numbers_have_changed(&row->files))
 		put_entry(row, PROBLEM_RESTART_NEEDED, RESTART_NEEDED_TEXT, unknown);
+	if (silence && row->state.v == STATE_ATTACHED)
+		put_entry(row, silence->kind.v, silence->message, silence->since_ms);
 	put_entry(row, PROBLEM_NO_LEASE, lease, unknown);
 	if (!is_note_of_success(row->note))
 		put_entry(row, PROBLEM_INCOMPLETE, lease ? note : row->note, unknown);

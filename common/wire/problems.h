@@ -4,8 +4,8 @@
 /*
  * All that is wrong with an allocation: one list in its row, with one entry at most of each kind.
  *
- * The columns Problem, NotRestored, NotClean, Note and LeaseLost follow from the list, and only they
- * are in the record. A restart finds again what is lost, impaired or outdated.
+ * The columns Problem, NotRestored, NotClean, Note and LeaseLost follow from the list. Only they and a silent
+ * router (next_hops.h) are in the record. A restart finds again what is lost, impaired or outdated.
  */
 
 #include "common/record/rec.h"
@@ -33,8 +33,13 @@ enum problem_kind {
 	PROBLEM_NO_CARRIER,
 	/* The router answers the node but not the pod, or STP blocks the pod's port. */
 	PROBLEM_ROUTER_SILENT,
+	/* A router or gateway has stopped answering the pod, or a silent one has replaced one that answered. */
+	PROBLEM_ROUTER_LOST,
 	/* Another host has one of the pod's addresses. */
 	PROBLEM_CONFLICT,
+	/* A program has removed the pod's address, its packet filter or a setting of its VF, and netclaim does not restore
+	 * it at present. */
+	PROBLEM_ALTERED,
 	/* The pod's packet filter is not that of the configuration. */
 	PROBLEM_FILTER,
 	/* The pod's interface lacks a change that a new pod would have. */

@@ -42,6 +42,7 @@
 #include "dmgr-sriov/inventory/vf_device.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"
+#include "dmgr-sriov/port/port_watch.h"
 
 /* --- setup -------------------------------------------------------------------------------- */
 
@@ -210,7 +211,10 @@ static int set_up(struct target *t, struct err *err)
 		if (t->s->host.repeats)
 			return target_waits_for(t, "the record of the port", err);
 	}
-	return apply(t, true, err) < 0 ? -1 : driver_set(t, err);
+	if (apply(t, true, err) < 0)
+		return -1;
+	port_watch_start(t->s, t->d, &t->vf);
+	return driver_set(t, err);
 }
 
 /* The MAC address first: after its trust has changed, a function of ixgbe can set nothing until it is up again
@@ -481,6 +485,7 @@ int sriov_free(void *ctx, struct manager_device *d, struct err *err)
 
 	if (rc != 0)
 		return rc;
+	port_watch_stop(ctx, ((const struct vf_state *)d->state)->addr);
 	if (open_to_free(ctx, d, &t, err) < 0)
 		return is_gone(d, err) ? 0 : -1;
 	/* of one that is prepared, any other alias is one that a pod has written */

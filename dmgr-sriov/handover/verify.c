@@ -4,6 +4,8 @@
  * driver, takes its link from the pod. It returns with a new link on the host, and its port has the
  * adapter's defaults.
  *
+ * A port that has other settings is no loss. It is mended in place, and the pod keeps its link.
+ *
  * A function without a driver is not bound here: it is about to be removed, or to get another.
  */
 #include "dmgr-sriov/handover/verify.h"
@@ -13,6 +15,7 @@
 #include "common/manager/checks/link_count.h"
 #include "dmgr-sriov/handover/target.h"
 #include "dmgr-sriov/port/port.h"
+#include "dmgr-sriov/port/port_watch.h"
 
 static int is_lost(struct device_verdict *ret, bool is_back, char *why)
 {
@@ -26,10 +29,9 @@ static int verify_unused(
 	const struct target *t, struct device_verdict *ret, const char *why, struct err *err)
 {
 	const struct device_config *config = t->d->alloc->config;
-	const int is_in_vlan =
-		config && config->vlan.v
-			? port_is_as_claimed(&t->s->host.nl, t->d->alloc, &t->vf, NULL, err)
-			: 0;
+	const int is_in_vlan = config && config->vlan.v ? port_is_as_claimed(&t->s->host.nl,
+								  t->d->alloc, &t->vf, err)
+							: 0;
 	struct link_info link = t->link;
 
 	if (is_in_vlan < 0)
@@ -42,12 +44,31 @@ static int verify_unused(
 		       : -1;
 }
 
+/* After a restart the watch begins here. link_mac is as for port_watch_compare(). */
+static int verify_port(struct sriov *s, struct manager_device *d, const char *link_mac,
+	struct device_verdict *ret, struct err *err)
+{
+	cleanup_target struct target t = {.detail = PCI_NAMES};
+	const struct vf_state *state = d->state;
+	struct port_state port = {0};
+	int rc;
+
+	if (d->alloc->by_cni.v || vf_state_is_physical(state))
+		return 0;
+	if (!port_watch_runs(s, state->addr) && target_open(s, d, &t, err) == 0)
+		port_watch_start(s, d, &t.vf);
+	rc = port_watch_compare(s, state->addr, link_mac, d->reads_anew, &port, err);
+	if (rc == 0)
+		ret->port = xmemdup(&port, sizeof(port));
+	return MIN(rc, 0);
+}
+
 static int verify_in_pod(const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	if (target_has_link(t))
 		return verify_unused(t, ret, "its link is on the host, not in the pod", err);
-	if (!t->d->alloc->link)
-		return 0;
+	if (!t->d->alloc->link) /* the MAC address of its link is unknown */
+		return verify_port(t->s, t->d, "", ret, err);
 	return is_lost(ret, false,
 		xasprintf("its link is neither in the pod nor on the host (driver %s)",
 			t->vf.driver));
@@ -63,7 +84,6 @@ static bool has_new_link(const struct target *t)
 static int verify_on_host(const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	const bool is_on_vfio = strcmp(t->vf.driver, DRIVER_VFIO) == 0;
-	int rc;
 
 	if (!t->state->bound && !t->state->vfio.v)
 		return has_new_link(t)
@@ -75,12 +95,7 @@ static int verify_on_host(const struct target *t, struct device_verdict *ret, st
 	if (!is_on_vfio)
 		return is_lost(ret, false,
 			xasprintf("it is bound to %s instead of " DRIVER_VFIO, t->vf.driver));
-	if (t->d->alloc->by_cni.v || vf_state_is_physical(t->state))
-		return 0;
-	rc = port_is_as_claimed(
-		&t->s->host.nl, t->d->alloc, &t->vf, config_mac(t->d->alloc->config), err);
-	return rc != 0 ? MIN(rc, 0)
-		       : is_lost(ret, true, xstrdup("its port has lost the claim's settings"));
+	return verify_port(t->s, t->d, NULL, ret, err);
 }
 
 int sriov_verify(
@@ -97,7 +112,7 @@ int sriov_verify(
 			vf_state_is_physical(state) &&
 				!link_is_watched(&s->host.watches, d->name, place),
 			true};
-		return 0;
+		return verify_port(s, d, link.mac, ret, err);
 	}
 	if (place && err->kind != ERR_NOT_FOUND)
 		return -1;
@@ -111,4 +126,22 @@ int sriov_verify(
 		return is_lost(ret, false, xstrdup("no driver is bound to it"));
 	return d->alloc->in_sandbox.v ? verify_in_pod(&t, ret, err)
 				      : verify_on_host(&t, ret, err);
+}
+
+int sriov_mend(void *ctx, struct manager_device *d, struct port_state *ret, struct err *err)
+{
+	cleanup_target struct target t = {.detail = PCI_NAMES};
+	cleanup_link_info struct link_info link = {0};
+	const struct link_place *place = d->alloc->link;
+	struct sriov *s = ctx;
+
+	if ((place && link_at_place(&s->host.nl, place, &link, err) < 0) ||
+		target_open(s, d, &t, err) < 0)
+		return err->kind == ERR_NOT_FOUND ? 0 : -1;
+	if (target_has_link(&t)) /* it has left its pod, and a repair sets its port */
+		return 0;
+	if (port_watch_mend(s, d, &t.vf, d->alloc->in_sandbox.v ? link.mac : NULL, ret, err) <
+		0)
+		return target_failed(err);
+	return 0;
 }

@@ -7,3 +7,4 @@
 
 int sriov_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
+int sriov_mend(void *ctx, struct manager_device *d, struct port_state *ret, struct err *err);

@@ -52,6 +52,7 @@ struct function {
 struct offering {
 	struct sriov *s;
 	struct link_table links; /* of all functions that have one on the host */
+	const struct ports *ports;
 	struct device_list *to;
 };
 
@@ -263,11 +264,20 @@ static bool is_ours(struct sriov *s, const struct pci_vf *vf)
 	return pf && ports_include(s, pf);
 }
 
+/* A plan is for the node after a reboot, when an adapter has only the configured VFs. */
+static bool ends_with_reboot(const struct offering *o, const struct pci_vf *vf)
+{
+	const struct provision_iface *port = *vf->pf_name ? LIST_FIND(o->ports, link, vf->pf_name) : NULL;
+
+	return port && port->is_planned && !port->any_count && port->count > 0 && !pci_is_physical(vf) &&
+	       vf->id >= port->count;
+}
+
 static void offer(struct offering *o, const struct pci_vf *vf)
 {
 	struct function f;
 
-	if (!is_ours(o->s, vf))
+	if (!is_ours(o->s, vf) || ends_with_reboot(o, vf))
 		return;
 	open_function(o, vf, &f);
 	if (f.why.kind != ERR_NONE)
@@ -302,9 +312,9 @@ static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
 	return link_table_read(&s->host.nl, names, scan->n_vfs, ret, err);
 }
 
-static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
+static int offer_all(struct sriov *s, const struct ports *ports, struct device_list *to, struct err *err)
 {
-	struct offering o = {.s = s, .to = to};
+	struct offering o = {.s = s, .ports = ports, .to = to};
 
 	if (read_links(s, &o.links, err) < 0)
 		return -1;
@@ -321,34 +331,35 @@ static int offer_all(struct sriov *s, struct device_list *to, struct err *err)
 	return 0;
 }
 
-static int make_functions(struct sriov *s, struct lacks *notes)
+static int make_functions(struct sriov *s, struct ports *ports, struct lacks *notes)
 {
 	const unsigned wait_ms = s->has_waited ? 0 : s->scan.n_vfs ? BRIEF_WAIT_MS : PROVISION_WAIT_MS;
-	struct ports ports = {0};
 	int rc;
 
-	ports_open(s, &ports, notes);
+	ports_open(s, ports, notes);
 	s->has_waited = true;
 	/* any claim may ask for RDMA, and its function may need a new bind for a GUID */
 	s->keeps_child |= sysfs_has(s->sys_fd, "devices/virtual/misc/rdma_cm");
-	rc = provision(s->provisioner, s->sys_fd, ports.v, ports.n, wait_ms,
+	rc = provision(s->provisioner, s->sys_fd, ports->v, ports->n, wait_ms,
 		s->keeps_child || sriov_config_needs_child(&s->config), notes);
-	free(ports.v);
-	return ports.is_incomplete ? 1 : rc;
+	return ports->is_incomplete ? 1 : rc;
 }
 
 int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct sriov *s = ctx;
-	const int left = make_functions(s, &ret->lacks);
+	struct ports ports = {0};
+	const int left = make_functions(s, &ports, &ret->lacks);
 	int rc;
 
 	lacks_add_messages(&ret->lacks, &ret->notes);
-	if (scan_begin(s, err) < 0)
-		return -1;
-	scan_save(s);
-	rc = offer_all(s, ret, err);
-	scan_end(s);
+	rc = scan_begin(s, err);
+	if (rc >= 0) {
+		scan_save(s);
+		rc = offer_all(s, &ports, ret, err);
+		scan_end(s);
+	}
+	free(ports.v);
 	if (rc < 0)
 		return -1;
 	return left > 0 || s->must_look_again ? 1 : left;

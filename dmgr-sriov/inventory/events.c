@@ -7,6 +7,7 @@
 #include "dmgr-sriov/inventory/scan.h"
 #include "dmgr-sriov/inventory/seen.h"
 #include "dmgr-sriov/inventory/uplinks.h"
+#include "dmgr-sriov/port/port_watch.h"
 #include "dmgr-sriov/state/held.h"
 
 static bool event_matters(struct sriov *s, const struct uevent *e)
@@ -82,6 +83,7 @@ static void on_link(void *ctx, const struct link_report *report)
 	w->matters = w->matters || use_changes(w->s, report);
 	if (!pf || held_by_claim(w->s, pf->addr))
 		return;
+	pf->is_reported = true;
 	w->matters |= pf->mtu != report->mtu || strcmp(pf->mac, report->mac) != 0 ||
 		      !link_names_are_copy(&pf->altnames, &report->altnames);
 	w->matters |= damper_event(&pf->admin, report->flags & IFF_UP, now_ms());
@@ -92,6 +94,7 @@ static void on_link(void *ctx, const struct link_report *report)
 bool sriov_woken(void *ctx)
 {
 	struct waking w = {.s = ctx};
+	bool has_overflowed;
 
 	scan_end(w.s);
 	w.matters = w.s->provisioner && provisioner_woken(w.s->provisioner);
@@ -100,7 +103,11 @@ bool sriov_woken(void *ctx)
 		for (size_t i = 0; i < w.s->n_vfs; i++)
 			seen_suspect(w.s, w.s->vfs[i].addr);
 	}
-	if (!link_reports_drain(w.s->links_fd, on_link, &w))
-		w.matters = true;
-	return w.matters;
+	has_overflowed = !link_reports_drain(w.s->links_fd, on_link, &w);
+	LIST_FOR_EACH (struct seen_pf, pf, &w.s->pfs) {
+		if (pf->is_reported || has_overflowed)
+			port_watch_see_pf(w.s, pf);
+		pf->is_reported = false;
+	}
+	return w.matters || has_overflowed;
 }

@@ -135,7 +135,8 @@ static void add_matching(struct sriov *s, const struct sriov_iface *iface,
 		is_found = true;
 	}
 	if (!is_found)
-		(void)lacks_add(notes, "no-adapter", iface->if_name, NULL,
+		(void)lacks_add(notes, s->host.plans ? LACK_IMPOSSIBLE : "no-adapter",
+			iface->if_name, NULL,
 			"interface %s: no physical function with SR-IOV matches",
 			iface->if_name);
 	to->is_incomplete |= !is_found;

@@ -13,20 +13,11 @@
 
 static const struct vf_vlan no_vlan = {.proto = ETH_P_8021Q};
 
-/* What the port is to have; the rest is not changed. */
-struct wish {
-	bool has_vlan, has_numbers;
-	bool has_mac; /* vf.mac; interface.hardwareAddr needs no port */
-	bool by_cni; /* but a CNI plugin may change it: all of the port is recorded and restored */
-	struct vf_vlan vlan;
-	struct rec_int numbers[VF_NUMBER_MAX];
-};
-
-static struct wish wish_of(const struct device_alloc *a)
+struct port_wish port_wish_of(const struct device_alloc *a)
 {
 	static const struct vf_options none;
 	const struct vf_options *vf = a->config && a->config->vf ? a->config->vf : &none;
-	struct wish w = {
+	struct port_wish w = {
 		.has_mac = vf->mac,
 		.by_cni = a->by_cni.v,
 		.vlan = {.qos = (uint8_t)vf->qos.v,
@@ -50,7 +41,7 @@ static struct wish wish_of(const struct device_alloc *a)
 }
 
 /* Adapters ignore both, and report no error. */
-static int check_vlan(const struct wish *w, struct err *err)
+static int check_vlan(const struct port_wish *w, struct err *err)
 {
 	if (w->vlan.id == 0 && w->vlan.qos != 0)
 		return err_set(err, ERR_INVALID, "vf.qos: only frames in a VLAN have a priority, and vlan is not set");
@@ -61,7 +52,7 @@ static int check_vlan(const struct wish *w, struct err *err)
 
 bool port_is_claimed(const struct device_alloc *a)
 {
-	const struct wish w = wish_of(a);
+	const struct port_wish w = port_wish_of(a);
 
 	return w.has_vlan || w.has_numbers || w.has_mac;
 }
@@ -122,7 +113,7 @@ static void record_vlan(const struct device_alloc *a, const struct pci_vf *vf,
 	state->port_vlan = port_vlan_of(&before);
 }
 
-static int record_numbers(const struct wish *w, const struct pci_vf *vf,
+static int record_numbers(const struct port_wish *w, const struct pci_vf *vf,
 	const struct vf_port *now, const struct link_info *link, struct vf_state *state,
 	struct err *err)
 {
@@ -166,7 +157,7 @@ static void record_mac(
 int port_record(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct link_info *link, struct vf_state *state, struct err *err)
 {
-	const struct wish w = wish_of(a);
+	const struct port_wish w = port_wish_of(a);
 	const bool vlan = w.has_vlan || w.by_cni, numbers = w.has_numbers || w.by_cni;
 	/* without a link the port is the only way to set an address, and to restore one that the pod has set */
 	const bool needs_mac = w.has_mac || (config_mac(a->config) && !*link->name);
@@ -230,7 +221,7 @@ static int set_number(struct nl *host, const struct pci_vf *vf, enum vf_number w
 
 /* Some adapters accept what they do not do, and say so only when they are asked. */
 static int check_result(
-	struct nl *host, const struct pci_vf *vf, const struct wish *w, struct err *err)
+	struct nl *host, const struct pci_vf *vf, const struct port_wish *w, struct err *err)
 {
 	struct vf_port now;
 	const int rc = port_read(host, vf, &now, err);
@@ -250,18 +241,49 @@ static int check_result(
 	return 0;
 }
 
-int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, const char *mac, struct err *err)
+static const char *number_text(enum vf_number which, int64_t value, char out[static 24])
 {
-	const struct wish w = wish_of(a);
+	static const char *const link_states[] = {"auto", "enable", "disable"};
+
+	if (which == VF_LINK_STATE && value >= 0 && value < (int64_t)ARRAY_SIZE(link_states))
+		return link_states[value];
+	if (which == VF_SPOOF_CHECK || which == VF_TRUST)
+		return value ? "true" : "false";
+	(void)snprintf(out, 24, "%lld", (long long)value);
+	return out;
+}
+
+bool port_list_differences(const struct port_wish *w, const struct vf_port *now, struct strlist *to)
+{
+	const bool is_elsewhere = w->has_vlan && now->vlan.id != w->vlan.id;
+	const bool is_disabled = w->numbers[VF_LINK_STATE].set && w->numbers[VF_LINK_STATE].v != VF_LINK_DISABLE &&
+				 now->numbers[VF_LINK_STATE] == VF_LINK_DISABLE;
+	char present[24], wanted[24];
+
+	if (is_elsewhere)
+		strlist_printf(to, "VLAN %u instead of %u", now->vlan.id, w->vlan.id);
+	else if (w->has_vlan && now->vlan.qos != w->vlan.qos)
+		strlist_printf(to, "vf.qos %u instead of %u", now->vlan.qos, w->vlan.qos);
+	else if (w->has_vlan && !reads_as(&now->vlan, &w->vlan))
+		strlist_add(to, "another vf.vlanProto");
+	for (enum vf_number i = 0; i < VF_NUMBER_MAX; i++)
+		if (w->numbers[i].set && now->known >> i & 1 && w->numbers[i].v != now->numbers[i])
+			strlist_printf(to, "%s %s instead of %s", port_parameters[i], number_text(i, now->numbers[i], present),
+				number_text(i, w->numbers[i].v, wanted));
+	return is_elsewhere || is_disabled;
+}
+
+int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
+{
+	const struct port_wish w = port_wish_of(a);
+	cleanup_strlist struct strlist differences = {0};
 	struct vf_port now;
-	const int rc = w.has_vlan || w.has_numbers || mac ? port_read(host, vf, &now, err) : 1;
+	const int rc = w.has_vlan || w.has_numbers ? port_read(host, vf, &now, err) : 1;
 
 	if (rc != 0)
 		return rc;
-	for (int i = 0; i < VF_NUMBER_MAX; i++)
-		if (w.numbers[i].set && w.numbers[i].v != now.numbers[i])
-			return 0;
-	return (!w.has_vlan || reads_as(&now.vlan, &w.vlan)) && (!mac || !*now.mac || strcasecmp(mac, now.mac) == 0);
+	(void)port_list_differences(&w, &now, &differences);
+	return differences.n == 0;
 }
 
 /* Undoes the numbers that were written, whatever the adapter reports. port_restore() skips a number that reads as before,
@@ -283,7 +305,7 @@ static void take_back_numbers(struct nl *host, const struct device_alloc *a, con
 int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {
-	const struct wish w = wish_of(a);
+	const struct port_wish w = port_wish_of(a);
 	struct vf_port now = {0}, before;
 	bool sets_vlan;
 	int rc;
@@ -333,7 +355,7 @@ static void choose_numbers(const struct device_alloc *a, const struct pci_vf *vf
 	const struct vf_state *state, const struct vf_port *now,
 	struct rec_int ret[static VF_NUMBER_MAX])
 {
-	const struct wish w = wish_of(a);
+	const struct port_wish w = port_wish_of(a);
 
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
 		const struct rec_int *before = state->port ? &state->port->v[i] : NULL;
@@ -358,7 +380,7 @@ static int restore_numbers(struct nl *host, const struct device_alloc *a, const 
 	const struct vf_vlan *vlan, const struct rec_int before[static VF_NUMBER_MAX], unsigned must,
 	struct vf_port *now, struct err *err)
 {
-	struct wish expected = {.has_vlan = vlan, .vlan = vlan ? *vlan : no_vlan};
+	struct port_wish expected = {.has_vlan = vlan, .vlan = vlan ? *vlan : no_vlan};
 
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
 		if (must >> i & 1 && before[i].set && before[i].v != now->numbers[i]) {
@@ -380,7 +402,7 @@ static int restore_numbers(struct nl *host, const struct device_alloc *a, const 
 int port_restore(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct vf_state *state, struct err *err)
 {
-	const struct wish w = wish_of(a);
+	const struct port_wish w = port_wish_of(a);
 	const bool all = w.by_cni && state->port_vlan;
 	struct rec_int before[VF_NUMBER_MAX];
 	struct vf_port now = {0};

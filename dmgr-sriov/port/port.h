@@ -18,6 +18,19 @@
 #include "dmgr-sriov/pci/pci.h"
 #include "dmgr-sriov/state/state.h"
 
+/* What the port is to have; the rest is not changed. */
+struct port_wish {
+	bool has_vlan, has_numbers;
+	bool has_mac; /* vf.mac; interface.hardwareAddr needs no port */
+	bool by_cni; /* but a CNI plugin may change it: all of the port is recorded and restored */
+	struct vf_vlan vlan;
+	struct rec_int numbers[VF_NUMBER_MAX];
+};
+struct port_wish port_wish_of(const struct device_alloc *a);
+/* Adds a phrase for each setting that the port reports with another value: "VLAN 0 instead of 20". Returns whether the
+ * function's frames no longer reach the claim's network. */
+bool port_list_differences(const struct port_wish *w, const struct vf_port *now, struct strlist *to);
+
 /* Whether the claim sets anything of the port; VLAN 0 means no VLAN. If not, the port is not changed. */
 bool port_is_claimed(const struct device_alloc *a);
 
@@ -31,8 +44,8 @@ int port_record(struct nl *host, const struct device_alloc *a, const struct pci_
  * set. */
 int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
-/* Returns 1 unless the port shows other settings than the claim asks for. mac: NULL: any. */
-int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, const char *mac, struct err *err);
+/* Returns 1 unless the port shows other settings than the claim asks for. */
+int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
 /* Restores what the claim has changed, except what another program has changed since; of a device that a CNI plugin
  * attached everything. What state does not have is unknown; the port is then in no VLAN. Fails unless the port can be read
  * afterwards and is out of the claim's VLAN, trust and spoof check. */

@@ -135,6 +135,11 @@ static int check_port_has(
 		now.mac);
 }
 
+int port_mac_lock(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
+{
+	return lock_port(host, vf, mac, err) < 0 ? -1 : check_port_has(host, vf, mac, err);
+}
+
 int port_mac_set(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	struct link_info *link, const struct vf_state *state, bool is_setup, struct err *err)
 {

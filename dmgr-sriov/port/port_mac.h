@@ -23,6 +23,8 @@ int port_mac_try(struct nl *host, const struct device_alloc *a, struct link_info
 /* Gives both the wanted address. is_setup: the port may not have been written yet. */
 int port_mac_set(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	struct link_info *link, const struct vf_state *state, bool is_setup, struct err *err);
+/* Gives the port alone this address, while a pod has the function. */
+int port_mac_lock(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err);
 /* Before the kernel's driver gets the function back, which would start with the port's address. */
 int port_mac_unlock(struct nl *host, const struct pci_vf *vf, const struct vf_state *state,
 	struct err *err);

@@ -220,7 +220,8 @@ static void note(struct provisioner *p, struct lacks *notes, enum log_level leve
 {
 	cleanup_free char *text = xasprintf("interface %s: %s", iface->if_name, what);
 
-	tell(p, level, text);
+	if (!iface->is_planned) /* the plan reports it */
+		tell(p, level, text);
 	(void)lacks_add(notes, code, iface->entry, iface->if_name, "%s", text);
 }
 
@@ -238,6 +239,12 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 	}
 	if (iface->count == 0) /* the default: it asks for nothing */
 		return;
+	if (iface->is_planned) {
+		(void)lacks_add(notes, LACK_AFTER_REBOOT, iface->entry, iface->if_name,
+			"%s keeps its %u VF%s until the node reboots or they are removed, and then gets %u",
+			iface->if_name, pf->num_vfs, plural(pf->num_vfs), MIN(iface->count, pf->total_vfs));
+		return;
+	}
 	text = xasprintf(
 		"has %u virtual %s, not %u as "
 		"configured; while no pod uses one, write 0 and then %u to "
@@ -245,7 +252,7 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 		pf->num_vfs,
 		pf->num_vfs == 1 ? "function, which is left as it is" : "functions, which are left as they are",
 		iface->count, MIN(iface->count, pf->total_vfs), pf->addr);
-	note(p, notes, LOG_WARN, iface, "other-vf-count", text);
+	note(p, notes, LOG_WARN, iface, LACK_OTHER_VF_COUNT, text);
 }
 
 static struct known_pf *remember(struct provisioner *p, const struct pci_pf *pf)
@@ -308,7 +315,7 @@ static void note_limit(struct provisioner *p, const struct pci_pf *pf,
 	text = xasprintf("can have at most %u virtual function%s, not %u%s", pf->total_vfs,
 		plural(pf->total_vfs), iface->count,
 		pf->total_vfs ? ", so netclaim creates no more than that" : "");
-	note(p, notes, pf->total_vfs ? LOG_WARN : LOG_ERROR, iface, "too-few-vfs", text);
+	note(p, notes, pf->total_vfs ? LOG_WARN : LOG_ERROR, iface, LACK_TOO_FEW_VFS, text);
 }
 
 static bool create(struct provisioner *p, int sys_fd, struct pci_pf *pf,
@@ -340,7 +347,7 @@ static bool work_off(struct provisioner *p, int sys_fd, const struct provision_i
 	struct pci_pf pf;
 
 	if (pci_pf_by_name(sys_fd, name, &pf, &err) < 0) {
-		note(p, notes, LOG_ERROR, iface, "no-adapter", err.message);
+		note(p, notes, LOG_ERROR, iface, iface->is_planned ? LACK_IMPOSSIBLE : "no-adapter", err.message);
 		return false;
 	}
 	note_limit(p, &pf, iface, notes);

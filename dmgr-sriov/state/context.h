@@ -32,6 +32,7 @@ struct seen_pf {
 	struct damper
 		admin; /* bad: its link is down, which leaves its virtual functions without one */
 	struct damper carrier;
+	bool is_reported;  /* by the kernel, and its ports were not read since */
 	bool lost_carrier; /* carrier.is_bad as the log has it */
 	struct damper
 		presence; /* of the device; bad: the driver has detached the link from it */
@@ -68,10 +69,12 @@ struct sriov {
 	struct seen_vf *vfs; /* sorted by address */
 	size_t n_vfs;
 	struct seen_pfs pfs;
-	struct strmap driver_versions; /* by driver */
-	struct strlist asked_drivers;  /* whose version is that of the last look */
+	struct port_watch *port_watches; /* port/port_watch.h */
+	struct strmap driver_versions;   /* by driver */
+	struct strlist asked_drivers;    /* whose version is that of the last look */
 	struct REC_LIST(struct pci_error) pci_errors;
-	bool must_look_again; /* a fault is over, but not for long enough */
+	struct strlist proven_settings; /* handover/planned_settings.h */
+	bool must_look_again;           /* a fault is over, but not for long enough */
 };
 
 #define SRIOV_INIT {.sys_fd = -1, .uevent_fd = -1, .links_fd = -1}

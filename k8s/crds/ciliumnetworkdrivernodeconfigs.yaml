@@ -79,8 +79,9 @@ spec:
                   PodsHaveAddresses is False while a pod waits for an address from ranges that the operator divides,
                   and is absent if there are no such ranges. PoolsHaveDevices is False while a pool takes no device,
                   and is absent otherwise. NetworksOffered is False while a network has no device on this node,
-                  and is absent without networks. Stalled is True while the configuration is invalid or has taken
-                  a network from the node, and is absent otherwise.
+                  and is absent without networks. NetworksHealthy is False while the networks of running pods fail,
+                  and is absent otherwise. Stalled is True while the configuration is invalid, has taken a network
+                  from the node or has cut running pods off, and is absent otherwise.
                 type: array
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -152,6 +153,63 @@ spec:
                       type: object
                       additionalProperties:
                         type: integer
+                    otherHosts:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                      description: 'Only in the condition PodsHaveAddresses: those of addressesInUse that belong
+                        to another host or to the node itself.'
+                    knownRouters:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: 'Only in the condition Accepted of a NodeConfig: the routers and gateways that
+                        have answered pods of the node, so that the node reports their silence after a reboot, too.
+                        At most 256.'
+                      items:
+                        description: One router or gateway.
+                        type: object
+                        properties:
+                          pool:
+                            description: Name of the network or pool.
+                            type: string
+                          vlan:
+                            description: The VLAN, if a claim has chosen it.
+                            type: integer
+                          address:
+                            description: The IP address.
+                            type: string
+                          replaces:
+                            description: Set if it has never answered, and has taken the place of this address,
+                              which had.
+                            type: string
+                    failures:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: 'Only in the condition NetworksHealthy of a NodeConfig: why running pods fail,
+                        the gravest cause first. At most 32. A change of the pods alone is written after ten seconds.'
+                      items:
+                        description: The pods that have the same network, parent and cause.
+                        type: object
+                        properties:
+                          network:
+                            description: Name of the network or pool.
+                            type: string
+                          cause:
+                            description: The problem, such as no-carrier or router-lost.
+                            type: string
+                          pods:
+                            description: The number of these pods.
+                            type: integer
+                          pod:
+                            description: The first of them, as NAMESPACE/NAME.
+                            type: string
+                          parent:
+                            description: The parent, if it has several pods and all of them fail for this cause.
+                            type: string
+                          message:
+                            description: Which pods fail, and why.
+                            type: string
                     lacks:
                       type: array
                       x-kubernetes-list-type: atomic
@@ -1168,6 +1226,11 @@ spec:
                       type: integer
                       minimum: 1
                       maximum: 4094
+                    watch:
+                      description: With `false`, the node does not check running pods again and again. It then notices
+                        no silent router, no address that another host takes later, and no removed address or filter.
+                        The default is `true`.
+                      type: boolean
                 maxItems: 256
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -1512,6 +1575,11 @@ spec:
                       enum:
                       - group
                       - cdev
+                    watch:
+                      description: With `false`, the node does not check running pods again and again. It then notices
+                        no silent router, no address that another host takes later, and no removed address or filter.
+                        The default is `true`.
+                      type: boolean
                 x-kubernetes-list-type: atomic
               sharedNetworks:
                 description: The default of `shared` for the networks that support it. The default is `false`.

@@ -72,6 +72,26 @@ spec:
             description: The daemon does not run or is refused. What it does for pods and claims fails until it is back.
             runbook: Read its log and start it again. The log of statd has the reason if it refuses the daemon.
 
+        - alert: NetclaimNoNRI
+          expr: netclaim_daemon_registered{daemon="nrihookd"} == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: netclaim cannot use NRI on {{ $labels.instance }}
+            description: Running pods keep their devices, but no new pod gets an interface on this node.
+            runbook: Run "statctl status" on the node for the cause. Turn on NRI in the configuration of the container runtime, and restart the runtime.
+
+        - alert: NetclaimNoKubelet
+          expr: netclaim_daemon_registered{daemon="draplugind"} == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The kubelet has not registered netclaim on {{ $labels.instance }}
+            description: Running pods keep their devices, but no pod with a claim starts or ends on this node.
+            runbook: Run "statctl status" on the node for the cause. Check that the kubelet runs, and that netclaim has the kubelet's directory.
+
         - alert: NetclaimDaemonRestarts
           expr: increase(netclaim_daemon_connections_total[1h]) > 5
           labels:
@@ -111,14 +131,32 @@ spec:
             description: One of ten calls to prepare a claim or to attach its devices takes longer than 10 seconds.
             runbook: Check whether the API server is slow (netclaim_kube_requests_in_flight) and whether the state directory is on a tmpfs, which "statctl status" notes.
 
+        # One alert for all pods of a parent. As a label, the pod would start a new alert whenever pods come and go.
+        - alert: NetclaimPodNetworkFails
+          expr: sum by (job, instance, parent, cause) (netclaim_pod_network_failing)
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: >-
+              {{ $labels.cause }} on {{ $labels.instance }}{{ with $labels.parent }}, parent {{ . }}{{ end }}
+              {{- range printf "topk(1, netclaim_pod_network_failing{instance=%q,parent=%q,cause=%q})" $labels.instance $labels.parent $labels.cause | query }},
+              for pod {{ .Labels.namespace }}/{{ .Labels.pod }} in network {{ .Labels.network }}{{ end }}
+              {{- if gt $value 1.0 }} ({{ $value }} interfaces of pods fail){{ end }}
+            description: The network of running pods fails. They may still be Ready.
+            runbook: Run "kubectl netclaim networks" or "kubectl netclaim pods -A". Both show the node's finding, and what helps.
+
+        # Devices that NetclaimPodNetworkFails reports do not count.
         - alert: NetclaimDeviceHeld
-          expr: netclaim_allocation_problems > 0
+          expr: >-
+            netclaim_allocation_problems > 0 unless on (instance, pool) (sum by (instance, pool) (netclaim_allocation_problems)
+            <= sum by (instance, pool) (label_replace(netclaim_pod_network_failing, "pool", "$1", "network", "(.*)")))
           for: 30m
           labels:
             severity: warning
           annotations:
             summary: A device of network {{ $labels.pool }} has a problem on {{ $labels.instance }}
-            description: A device has been lost or impaired, has had no DHCP lease, or its last step has failed, for half an hour. No other claim can get the device.
+            description: For half an hour, a device has been impaired or outdated, a bond has lacked a member, or the last step of a device has failed. No other claim can get the device.
             runbook: Run "statctl allocations" on the node. It shows the claim and the reason; statd retries by itself.
 
         - alert: NetclaimBadRecord

@@ -8,6 +8,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
   "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
 {{- $_ := set $defaults "probesFromPods" (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- $_ := set $defaults "networkReaders" (ternary (list) (list "system:authenticated") (contains "-gke." .Capabilities.KubeVersion.Version)) }}
 {{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "monitoring" "resources" "extraArgs" }}
 {{- $_ := set $defaults . dict }}
 {{- end }}

@@ -35,6 +35,9 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 {{- $options := .Values.extraArgs.statd | default list }}
 {{- $_ := set $values.extraArgs "statd" (ternary $options (append $options $option) (has $option $options)) }}
 {{- end }}
+{{- if not (kindIs "invalid" .Values.watchInterval) }}
+{{- $_ := set $values.extraArgs "statd" (prepend ($values.extraArgs.statd | default list) (print "--watch-interval=" (toJson .Values.watchInterval))) }}
+{{- end }}
 {{- $cni := .Files.Get "ipam-cni.yaml" }}
 {{- range $default, $given := dict "/opt/cni/bin" .Values.ipamCni.binDir "/etc/cni/net.d" .Values.ipamCni.confDir }}
 {{- $cni = replace (print " path: " $default) (print " path: " ($given | default $default | quote)) $cni }}

@@ -53,6 +53,10 @@ apiVersion: cilium.io/v2alpha1
 kind: CiliumNetworkDriverClusterConfig
 metadata:
   name: netclaim
+  {{- with .Values.acceptChange }}
+  annotations:
+    netclaim-accept-change: {{ quote . }}
+  {{- end }}
 spec:
   {{- with .Values.nodeSelector }}
   nodeSelector:

@@ -10,15 +10,30 @@ warn_without_operator() {
 	[ -z "$states" ] || echo "warning: netclaim-operator does not run, so nodes get no addresses and this status may be out of date" >&2
 }
 
+list_configs() {
+	records '@networks/configs.tmpl' $CLUSTER_CONFIGS
+}
+
+# For a user who may not read the ClusterConfigs.
+show_names() {
+	list_classes 2>/dev/null | DRIVER=$driver OUTPUT=$output awk "$AWK_TABLE"'@pods/classes.awk networks/names.awk' ||
+		fail "you may read no network of $driver: ask an administrator for the names, or to add your group to the chart's value networkReaders"
+	echo "The nodes, addresses and health of the networks need an administrator." >&2
+}
+
 show_networks() {
 	warn_without_operator
+	if [ "$output" = json ]; then set -- kube get $CLUSTER_CONFIGS -o 'jsonpath-as-json={.items[*].status.networks[*]}'; else set -- list_configs; fi
+	found=$(if_permitted "$@") || case $? in
+	"$FORBIDDEN") show_names && return ;;
+	*) return 1 ;;
+	esac
 	if [ "$output" = json ]; then
-		kube get $CLUSTER_CONFIGS -o 'jsonpath-as-json={.items[*].status.networks[*]}'
+		printf '%s\n' "$found"
 		return
 	fi
 	# The operator writes no status while the server hides fields, so only its Event can say that.
 	hidden=$(records 'hidden {{- template "f" .involvedObject.uid}}{{template "f" .message}}{{template "f" .eventTime}}' \
 		events --namespace=default --field-selector=reason=FieldsHidden 2>/dev/null) || true
-	found=$(records '@networks/configs.tmpl' $CLUSTER_CONFIGS)
 	printf '%s\n' "$hidden" "$found" | awk "$AWK_TABLE"'@networks/networks.awk'
 }

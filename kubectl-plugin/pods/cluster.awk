@@ -1,41 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
-# Stores the records that come before those of the pods: classes, devices, nodes, Events and claims.
+# Stores the records that come before those of the pods: devices, nodes, Events and claims.
 
-BEGIN { driver = ENVIRON["DRIVER"]; knows_classes = knows_slices = knows_devices = 1 }
-$1 == "unread" && !is_unread[$2]++ { unread = unread (unread == "" ? "" : ", ") $2 }
-$1 == "unread" && $2 == "DeviceClasses" { knows_classes = 0 }
+# knows_classes: all classes were read. knows_names: at least those of the networks were.
+BEGIN { knows_classes = knows_names = knows_slices = knows_devices = 1 }
+$1 == "unread" && !is_unread[$2]++ { unread = unread (unread == "" ? "" : ", ") $2; has_failed_list += $3 != "forbidden" }
+$1 == "unread" && $2 == "DeviceClasses" { knows_classes = 0; knows_names = known_networks != "" }
 $1 == "unread" && $2 == "ResourceSlices" { knows_slices = knows_devices = 0 }
 $1 == "slice" { has_devices[$2]; knows_devices = 0 }
 $1 == "beside" { beside = $2 }
 $1 == "all claims" { knows_taken = ENVIRON["ONLY_POD"] != "" }
-$1 == "class" {
-	classes[$2]
-	class_of[$3] = class_of["deviceclass.resource.kubernetes.io/" $2] = $2
-}
-$1 == "class" && index($0, driver) {
-	network_of[$2] = $2
-	if ($3 == "")
-		lacks_resource[$2]
-	if (match($0, /\.pool *== *"[^"]*"/) && split(substr($0, RSTART, RLENGTH), parts, "\"")) {
-		network_of[$2] = parts[2]
-		if (!index($0, "||"))
-			is_by_pool[$2]
-	}
-	# The chart's class of a network with a vfPool lists the network, and then its VF pools.
-	if (match($0, /\.pool in \["[^]]*"\]/) && split(substr($0, RSTART, RLENGTH), parts, "\"") && index($2, parts[2] ".") == 1) {
-		network_of[$2] = parts[2]
-		is_by_pool[$2]
-		for (i = 4; i in parts; i += 2)
-			if (!is_vf_pool_of[parts[2], parts[i]]++)
-				vf_pools[parts[2]] = vf_pools[parts[2]] SUBSEP parts[i]
-	}
-	if ($3 !~ /\.multus$/) {
-		names[++n_names] = $2
-		names[++n_names] = $3
-	}
-	if (!is_known[network_of[$2]]++)
-		known_networks = known_networks (known_networks == "" ? "" : ", ") network_of[$2]
-}
 $1 == "down" { is_down[$2]; down_nodes = down_nodes (++n_down > 5 ? "" : (n_down > 1 ? ", " : " ") $2) }
 $1 == "served" { for (knows_nodes = i = 2; i <= NF; i++) served[$i] }
 $1 == "device" {
@@ -49,7 +22,7 @@ $1 == "device" {
 	has_devices[$2]
 	if ($7 != "") {
 		is_tainted[$2, $3]
-		tainted[$4] = "--node=" $2 " explain " $3
+		taint_of[$2, $4] = "--node=" $2 " explain " $3
 	} else {
 		# The API writes 1000 as "1k". A shared device without this capacity has no limit.
 		room[$2, $4] += $5 == "" ? 1 : $6 == "" ? 1e9 : $6 * ($6 ~ /k$/ ? 1000 : 1)
@@ -81,6 +54,8 @@ $1 == "status" {
 	for (i = 8; i <= NF; i++)
 		addresses[entry] = addresses[entry] (i > 8 ? "," : "") $i
 }
+# NetworkHealthy is the node's verdict on a running pod. Releases up to 0.6.0 write only the other conditions.
+$1 == "condition" && $2 == "False" && $6 == "NetworkHealthy" { is_failing[entry]; problems[entry] = "" }
 $1 == "condition" && ($2 == "False" || $3 ~ /^(Impaired|AddressConflict|LeaseLost)$|Outdated$/) && problems[entry] == "" {
 	problems[entry] = $3 ": " $4
 	reason_of[entry] = $3
@@ -89,6 +64,7 @@ $1 == "condition" && ($2 == "False" || $3 ~ /^(Impaired|AddressConflict|LeaseLos
 # Some problems leave the reason at Ready, and are listed only in data.Problems.
 $1 == "problems" { n_listed[entry] = $2 }
 $1 == "condition" && $3 == "Ready" && ((entry in n_listed) ? n_listed[entry] > 0 : is_problem_of_old_release($4)) { lacks[entry] = $4 }
+$1 == "condition" && $6 == "Ready" && $3 != "Ready" && (entry in n_listed) && n_listed[entry] > 0 { lacks[entry] = $3 ": " $4 }
 $1 == "condition" && $3 ~ /^Not(Attached|Prepared)$/ { is_in_use = 0 }
 # An ipvlan and a receive queue have the address of their adapter, and a dummy link is in no LAN.
 $1 == "mac" && is_in_use && $2 ~ /[1-9a-f]/ && $3 !~ /^(dummy|rxQueue)$/ && $4 != "ipvlan" {

@@ -37,6 +37,10 @@ function report_of_node(claim, key) {
 	in_progress = is_recent(pod_since)
 	return "not prepared yet"
 }
+# Whether this is one of the chart's classes for the network. A pod of a pool in the long form can outlast its pool.
+function asks_for_network(class, network) {
+	return class == network "." driver || class == network ".multus." driver
+}
 function add_device(claim, device,    key, network, problem, kind, twin, reason) {
 	key = claim SUBSEP device
 	split(device, parts, SUBSEP)
@@ -55,10 +59,14 @@ function add_device(claim, device,    key, network, problem, kind, twin, reason)
 		kind = "final"
 		problem = "a pod with hostNetwork: true cannot have a network interface of its own: remove hostNetwork, or the network"
 	} else if ((key in prepared) && problems[key] == "" && knows_slices && !(parts[1] in has_devices))
-		problem = "unknown: its node offers no devices, so netclaim may not run there"
+		problem = "unknown: its node offers no devices, so netclaim may not run there, or no network selects the node any more"
+	else if ((key in prepared) && problems[key] lacks[key] == "" && knows_devices && !((parts[1], parts[2]) in offered) && !n_devices[parts[1], network] && (claim, 1) in requests && asks_for_network(requests[claim, 1], network))
+		problem = "its node does not offer the network now: the pod keeps this interface, but would not start there after a reboot; \"kubectl netclaim networks\" shows the network's nodes"
 	else {
 		problem = report_of_node(claim, key)
 		reason = reason_of[key]
+		if (key in is_failing)
+			add_health(network)
 	}
 	if (kind == "final" || node == "")
 		kind = "final"

@@ -2,6 +2,7 @@
 # The command "pods". "summary", "explain" and "diagnose" use the same code to judge a pod.
 
 MANY_SLICES=100
+no_node='' # set if the user may not ask the pod's node
 
 list_claims() {
 	records '@pods/claims.tmpl' resourceclaims.resource.k8s.io "$@"
@@ -25,11 +26,34 @@ list_devices() {
 list_detail() {
 	kind=$1
 	shift
-	"$@" 2>/dev/null || printf 'unread\t%s\n' "$kind"
+	if_permitted "$@" 2>/dev/null || case $? in
+	"$FORBIDDEN") printf 'unread\t%s\tforbidden\n' "$kind" ;;
+	*) printf 'unread\t%s\n' "$kind" ;;
+	esac
+}
+
+# Without the permission to list all classes, it prints those that the user may read, and still fails.
+list_classes() {
+	set -- '@pods/classes.tmpl' deviceclasses.resource.k8s.io
+	records "$@" && return
+	names=$(readable_classes)
+	# shellcheck disable=SC2086 # a list of names
+	[ -z "$names" ] || records "$@" $names --ignore-not-found
+	return 1
+}
+
+# list_own KINDS COMMAND... For a list without which no pod can be judged.
+list_own() {
+	kind=$1
+	shift
+	if_permitted "$@" || case $? in
+	"$FORBIDDEN") fail_outside_namespace "$kind" "$scope" ;;
+	*) return 1 ;;
+	esac
 }
 
 list_records() {
-	list_detail DeviceClasses records '@pods/classes.tmpl' deviceclasses.resource.k8s.io
+	list_detail DeviceClasses list_classes
 	list_detail ResourceSlices list_devices
 	list_detail Nodes records '@pods/nodes.tmpl' nodes
 	for selector in "reportingComponent=$driver" reason=FailedPrepareDynamicResources; do
@@ -37,15 +61,20 @@ list_records() {
 	done
 
 	# The claims of other namespaces show which interfaces are taken, and which MAC addresses.
-	{ list_claims --all-namespaces 2>/dev/null && echo 'all claims'; } || list_claims ${scope:+"$scope"} || return
-	records '@pods/pods.tmpl' \
-		pods ${scope:+"$scope"} ${node:+"--field-selector=spec.nodeName=$node"} ${only_pod:+"--field-selector=metadata.name=$only_pod"}
+	claims=$({ list_claims --all-namespaces 2>/dev/null && echo 'all claims'; } || list_own ResourceClaims list_claims ${scope:+"$scope"}) || return
+	pods=$(list_own pods records '@pods/pods.tmpl' \
+		pods ${scope:+"$scope"} ${node:+"--field-selector=spec.nodeName=$node"} ${only_pod:+"--field-selector=metadata.name=$only_pod"}) || return
+	# The operator's verdict is needed only for a pod that finds no device, or whose network fails. A cluster may have no operator.
+	if printf '%s\n' "$claims" "$pods" | grep -e '"NetworkHealthy"' -e 'cannot allocate all claims' >/dev/null; then
+		list_configs 2>/dev/null || true
+	fi
+	printf '%s\n' "$claims" "$pods"
 }
 
 # Reads the records. rows.awk has the values of $output.
 print_pods() {
-	DRIVER=$driver SCOPE=$scope OUTPUT=$output ONLY_POD=$only_pod ONLY_ADDRESS=$only_address NOW=$(date +%s) \
-		awk "$AWK_TABLE"'@pods/cluster.awk pods/spelling.awk pods/waiting.awk pods/multus.awk pods/device.awk pods/pod.awk pods/rows.awk'
+	DRIVER=$driver SCOPE=$scope OUTPUT=$output ONLY_POD=$only_pod ONLY_ADDRESS=$only_address NO_NODE=$no_node NOW=$(date +%s) \
+		awk "$AWK_TABLE"'@pods/classes.awk pods/cluster.awk pods/health.awk pods/spelling.awk pods/waiting.awk pods/multus.awk pods/device.awk pods/pod.awk pods/details.awk pods/rows.awk'
 }
 
 show_pods() {

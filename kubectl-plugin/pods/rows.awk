@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-# Collects the rows, and prints them in the form that OUTPUT names: a table, "json", "summary" for statctl, "kinds", or "causes" or
-# "json-causes" for the rows that have a kind.
+# Collects the rows, and prints them in the form that OUTPUT names: a table, "details" for a table with conditions and Events,
+# "json", "summary" for statctl, "kinds", "health", or "causes" or "json-causes" for the rows that have a kind.
 #
 # A row has a kind if the cluster shows a cause that "statctl diagnose" does not: "final" if no node knows more, "starting" if the pod
-# waits for its node, or "shared-mac". Its result is "good", "bad", "in-progress" or "not-checked".
+# waits for its node, or "shared-mac". If the user may not ask the node (NO_NODE), each other fault is "reported".
+# Its result is "good", "bad", "in-progress" or "not-checked".
 
 BEGIN {
 	MAX_IN_SUMMARY = 100
@@ -14,6 +15,8 @@ function add_row(network, interface, address, problem, kind, result) {
 		result = problem == "" ? "good" : problem == waits && is_queued && is_recent(pod_since) ? "in-progress" : "bad"
 	if (result == "bad" && !has_problem++ && ++n_with_problems <= MAX_IN_SUMMARY)
 		of_summary[n_with_problems] = "{\"pod\": " json_text(namespace "/" pod) ", \"problem\": " json_text(problem) "}"
+	if (result == "bad" && kind == "" && ENVIRON["NO_NODE"] != "")
+		kind = "reported"
 	n_pod_rows++
 	if (ENVIRON["OUTPUT"] == "summary" || (kind == "" && ENVIRON["OUTPUT"] ~ /causes/))
 		return
@@ -27,9 +30,10 @@ function add_row(network, interface, address, problem, kind, result) {
 		kinds = kinds " " kind
 }
 function add_cause(network, problem) { add_row(network, "", "", problem, "final") }
-function json_text(text) {
-	gsub(/[\\"]/, "\\\\&", text)
-	return "\"" text "\""
+# A remark follows the table, and is no part of it.
+function remark(text) {
+	fflush()
+	print text | "cat >&2"
 }
 function print_json(    r, c, list) {
 	printf "["
@@ -61,10 +65,16 @@ END {
 	else if (ENVIRON["OUTPUT"] == "causes")
 		for (i = 2; i <= rows; i++)
 			print "Likely cause" (table[i, 4] == "-" ? "" : " (" table[i, 4] ")") ": " table[i, 7]
-	else if (rows > 1)
+	else if (rows > 1 && ENVIRON["OUTPUT"] != "health")
 		print_table(ENVIRON["SCOPE"] == "--all-namespaces" ? 1 : 2)
 	else if (ENVIRON["ONLY_POD"] ENVIRON["ONLY_ADDRESS"] == "")
-		print "No pod has or waits for a device of " driver "." | "cat >&2"
-	if (unread != "" && ENVIRON["OUTPUT"] !~ /summary|kinds/)
-		print "The pods were not checked fully: cannot list " unread "." | "cat >&2"
+		remark("No pod has or waits for a device of " driver ".")
+	if (ENVIRON["OUTPUT"] == "details")
+		print_details()
+	if (ENVIRON["OUTPUT"] !~ /json|summary|kinds|causes/)
+		print_health()
+	if (has_failed_list && ENVIRON["OUTPUT"] !~ /summary|kinds|health/)
+		remark("The pods were not checked fully: cannot list " unread ".")
+	else if (unread != "" && rows > 1 && ENVIRON["ONLY_POD"] == "" && ENVIRON["OUTPUT"] != "summary")
+		remark("This is what the nodes have reported. Checking the nodes themselves needs an administrator.")
 }

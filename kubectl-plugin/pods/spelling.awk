@@ -26,6 +26,6 @@ function nearest(name,    i, d, least) {
 	return near[name]
 }
 function cure_name(name) {
-	return (knows_classes ? "; the cluster has: " (known_networks == "" ? "none" : known_networks) : "") ". " \
+	return (knows_names ? "; the cluster has: " (known_networks == "" ? "none" : known_networks) : "") ". " \
 		(nearest(name) != "" ? "Write " nearest(name) : "Correct the name") ", and create the pod again."
 }

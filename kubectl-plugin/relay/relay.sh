@@ -110,6 +110,11 @@ begin_relay() {
 	trap 'exit 130' INT TERM HUP PIPE
 	: >"$work/files"
 	: >"$work/errors"
-	find_installation
+	if [ "$command" = plan ] && [ -n "$given_image" ]; then # runs in its own pod, which can be in another namespace
+		find_installation
+		! is_denied list pods --namespace="$home" || fail_without_permission "list the pods in the namespace $home"
+	else
+		require_nodes
+	fi
 	find_netclaim
 }

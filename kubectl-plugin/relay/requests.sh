@@ -58,7 +58,10 @@ serve_request() {
 		printf '%s\n' "$3${4:+ $4}" |
 			kube_in_time exec -i --namespace="$own_namespace" "$run-$2" -c statctl -- statctl agent --runtime-dir=/host/run/netclaim
 		;;
-	test:touch:[1-9]*) kube annotate --namespace="$own_namespace" pod "$run-$2" netclaim-retry=1 ;;
+	test:touch:[1-9]*) kube annotate --overwrite --namespace="$own_namespace" pod "$run-$2" "netclaim-retry=${3:-1}" ;;
+	test:view:netclaim-*) # with the empty list, a statctl of release 0.6.0 pings no host
+		printf '{"viewOfPods": "%s-", "peers": []}\n' "$run" | kube_in_time exec -i --namespace="$home" "$2" -c statd -- statctl agent
+		;;
 	test:clean: | plan:clean:) delete_own_pods "$run" ;;
 	*) refuse_request ;;
 	esac

@@ -8,11 +8,9 @@
 #include <errno.h>
 #include <linux/filter.h>
 #include <linux/if_packet.h>
-#include <net/if_arp.h>
 #include <netinet/icmp6.h>
 #include <netinet/if_ether.h>
 #include <netinet/ip6.h>
-#include <poll.h>
 #include <string.h>
 
 #include "common/wire/api_diagnosis.h"
@@ -25,13 +23,6 @@ static const uint64_t sending_ms[] = {0, 40, 120};
 struct solicitation {
 	struct ip6_hdr ip;
 	struct nd_neighbor_solicit nd; /* an advertisement has its target at the same place */
-};
-
-struct prober {
-	const struct netns_probe *request;
-	struct pollfd sockets[2]; /* for IPv4 and IPv6; -1: no address needs it */
-	uint8_t mac[ETH_ALEN];
-	struct strmap *answers;
 };
 
 /* --- sockets ------------------------------------------------------------------------------ */
@@ -55,28 +46,67 @@ static struct sockaddr_ll link_address(const struct prober *p, bool is_v6)
 {
 	return (struct sockaddr_ll){.sll_family = AF_PACKET,
 		.sll_protocol = htons(is_v6 ? ETH_P_IPV6 : ETH_P_ARP),
-		.sll_ifindex = (int)p->request->ifindex.v,
+		.sll_ifindex = p->ifindex,
 		.sll_halen = ETH_ALEN};
 }
 
-static int open_packet_socket(struct prober *p, bool is_v6, struct err *err)
+/* A socket receives nothing until it is bound. */
+static int open_packet_socket(struct prober *p, enum probe_socket which, struct err *err)
 {
-	struct sockaddr_ll link = link_address(p, is_v6);
-	socklen_t size = sizeof(link);
 	const int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 
 	if (fd < 0 && (errno == EPERM || errno == EAFNOSUPPORT))
 		return err_set(err, ERR_UNAVAILABLE,
 			"netnsd cannot open a packet socket, for which it needs the capability NET_RAW");
-	if (fd < 0 || (is_v6 && pass_only_advertisements(fd) < 0) ||
-		bind(fd, (const struct sockaddr *)&link, size) < 0 ||
-		getsockname(fd, (struct sockaddr *)&link, &size) < 0)
+	if (fd < 0 || (which == PROBE_IPV6 && pass_only_advertisements(fd) < 0))
 		return err_errno(err, errno, "opening a packet socket in the pod");
-	if (link.sll_hatype != ARPHRD_ETHER)
+	p->sockets[which] = (struct pollfd){.fd = fd, .events = POLLIN};
+	return 0;
+}
+
+int prober_open(struct prober *p, const struct strlist *addresses, struct err *err)
+{
+	for (size_t i = 0; i < addresses->n; i++) {
+		const enum probe_socket which =
+			strchr(addresses->v[i], ':') ? PROBE_IPV6 : PROBE_IPV4;
+
+		if (p->sockets[which].fd < 0 && open_packet_socket(p, which, err) < 0)
+			return -1;
+	}
+	return 0;
+}
+
+void prober_open_on_parent(struct prober *p)
+{
+	struct err ignored;
+
+	if (p->sockets[PROBE_IPV4].fd >= 0)
+		(void)open_packet_socket(p, PROBE_PARENT, &ignored);
+}
+
+int prober_bind(struct prober *p, const struct link_info *link, const struct strlist *addresses,
+	struct err *err)
+{
+	uint8_t mac[LINK_MAC_SIZE / 3];
+
+	if (nl_parse_mac(link->mac, mac) != ETH_ALEN)
 		return err_set(
 			err, ERR_UNAVAILABLE, "the interface is not an Ethernet interface");
-	memcpy(p->mac, link.sll_addr, ETH_ALEN);
-	p->sockets[is_v6] = (struct pollfd){.fd = fd, .events = POLLIN};
+	memcpy(p->mac, mac, ETH_ALEN);
+	p->ifindex = link->ifindex;
+	for (enum probe_socket which = 0; which < PROBE_SOCKET_MAX; which++) {
+		struct sockaddr_ll own = link_address(p, which == PROBE_IPV6);
+
+		if (which == PROBE_PARENT)
+			own.sll_ifindex = p->sends_by_parent || str_equal(link->kind, "ipvlan")
+						  ? (int)link->far_lower
+						  : 0;
+		if (p->sockets[which].fd >= 0 && own.sll_ifindex != 0 &&
+			bind(p->sockets[which].fd, (const struct sockaddr *)&own, sizeof(own)) <
+				0)
+			return err_errno(err, errno, "opening a packet socket in the pod");
+	}
+	strlist_add_all(&p->addresses, addresses);
 	return 0;
 }
 
@@ -86,13 +116,20 @@ static ssize_t send_arp_probe(const struct prober *p, const struct ip_prefix *ad
 {
 	struct ether_arp probe = {.ea_hdr = {htons(ARPHRD_ETHER), htons(ETH_P_IP), ETH_ALEN,
 					  sizeof(probe.arp_tpa), htons(ARPOP_REQUEST)}};
-	struct sockaddr_ll to = link_address(p, false);
+	struct sockaddr_ll to = link_address(p, false), parent = {0};
+	socklen_t size = sizeof(parent);
+	const bool is_by_parent = p->sends_by_parent &&
+				  getsockname(p->sockets[PROBE_PARENT].fd,
+					  (struct sockaddr *)&parent, &size) == 0 &&
+				  parent.sll_halen == ETH_ALEN;
 
-	memcpy(probe.arp_sha, p->mac, ETH_ALEN);
+	if (is_by_parent)
+		to.sll_ifindex = parent.sll_ifindex;
+	memcpy(probe.arp_sha, is_by_parent ? parent.sll_addr : p->mac, ETH_ALEN);
 	memcpy(probe.arp_tpa, address->bytes, sizeof(probe.arp_tpa));
 	memset(to.sll_addr, 0xff, ETH_ALEN);
-	return sendto(p->sockets[0].fd, &probe, sizeof(probe), 0, (const struct sockaddr *)&to,
-		sizeof(to));
+	return sendto(p->sockets[is_by_parent ? PROBE_PARENT : PROBE_IPV4].fd, &probe,
+		sizeof(probe), 0, (const struct sockaddr *)&to, sizeof(to));
 }
 
 /* RFC 4443, 2.3. The addresses are the last part of the header, so they and the message are one run of bytes. */
@@ -126,14 +163,14 @@ static ssize_t send_solicitation(const struct prober *p, const struct ip_prefix 
 	s.nd.nd_ns_cksum = checksum_of(&s);
 	to.sll_addr[0] = to.sll_addr[1] = 0x33;
 	memcpy(to.sll_addr + 2, group.bytes + 12, 4);
-	return sendto(
-		p->sockets[1].fd, &s, sizeof(s), 0, (const struct sockaddr *)&to, sizeof(to));
+	return sendto(p->sockets[PROBE_IPV6].fd, &s, sizeof(s), 0, (const struct sockaddr *)&to,
+		sizeof(to));
 }
 
-static int send_probes(const struct prober *p, struct err *err)
+int prober_send(const struct prober *p, struct err *err)
 {
-	for (size_t i = 0; i < p->request->addresses.n; i++) {
-		const struct ip_prefix address = ip_prefix_from(p->request->addresses.v[i]);
+	for (size_t i = 0; i < p->addresses.n; i++) {
+		const struct ip_prefix address = ip_prefix_from(p->addresses.v[i]);
 
 		if ((ip_prefix_is_v6(&address) ? send_solicitation : send_arp_probe)(
 			    p, &address) < 0)
@@ -146,15 +183,16 @@ static int send_probes(const struct prober *p, struct err *err)
 /* --- listening ---------------------------------------------------------------------------- */
 
 /* Each ARP packet whose sender has the address counts, also a request: RFC 5227, 2.4. */
-static void read_packet(const struct prober *p, bool is_v6)
+static void read_packet(struct prober *p, enum probe_socket which)
 {
+	const bool is_v6 = which == PROBE_IPV6;
 	union {
 		struct ether_arp arp;
 		struct solicitation v6;
 	} packet;
 	struct sockaddr_ll from = {0};
 	socklen_t size = sizeof(from);
-	const ssize_t n = recvfrom(p->sockets[is_v6].fd, &packet, sizeof(packet), 0,
+	const ssize_t n = recvfrom(p->sockets[which].fd, &packet, sizeof(packet), 0,
 		(struct sockaddr *)&from, &size);
 	const void *claimed =
 		is_v6 ? (const void *)&packet.v6.nd.nd_ns_target : packet.arp.arp_spa;
@@ -163,46 +201,58 @@ static void read_packet(const struct prober *p, bool is_v6)
 
 	if (n < (ssize_t)(is_v6 ? sizeof(packet.v6) : sizeof(packet.arp)) ||
 		from.sll_pkttype == PACKET_OTHERHOST ||
-		from.sll_ifindex != p->request->ifindex.v || memcmp(m, p->mac, ETH_ALEN) == 0)
+		(which != PROBE_PARENT && from.sll_ifindex != p->ifindex) ||
+		memcmp(m, p->mac, ETH_ALEN) == 0)
 		return;
 	(void)snprintf(mac, sizeof(mac), "%02x:%02x:%02x:%02x:%02x:%02x", m[0], m[1], m[2],
 		m[3], m[4], m[5]);
-	for (size_t i = 0; i < p->request->addresses.n; i++) {
-		const struct ip_prefix address = ip_prefix_from(p->request->addresses.v[i]);
+	for (size_t i = 0; i < p->addresses.n; i++) {
+		const struct ip_prefix address = ip_prefix_from(p->addresses.v[i]);
 
 		if (ip_prefix_is_v6(&address) == is_v6 &&
 			memcmp(address.bytes, claimed, address.bits / 8) == 0)
-			strmap_set(p->answers, p->request->addresses.v[i], mac);
+			strmap_set(&p->answers, p->addresses.v[i], mac);
 	}
 }
 
-static void listen_until(struct prober *p, uint64_t end_ms)
+void prober_listen(struct prober *p, uint64_t end_ms)
 {
-	for (uint64_t now = now_ms(); now < end_ms; now = now_ms())
-		if (poll(p->sockets, ARRAY_SIZE(p->sockets), (int)(end_ms - now)) > 0)
-			read_packet(p, p->sockets[1].revents != 0);
+	for (uint64_t now = now_ms(); now < end_ms; now = now_ms()) {
+		if (poll(p->sockets, ARRAY_SIZE(p->sockets), (int)(end_ms - now)) <= 0)
+			continue;
+		for (enum probe_socket which = 0; which < PROBE_SOCKET_MAX; which++)
+			if (p->sockets[which].revents)
+				read_packet(p, which);
+	}
+}
+
+void prober_take_answers(const struct prober *p, struct nl *pod, struct strmap *to)
+{
+	LIST_FOR_EACH (const struct strmap_entry, answer, &p->answers)
+		if (!nl_has_link_with_mac(pod, answer->value))
+			strmap_set(to, answer->key, answer->value);
 }
 
 int address_probe(const void *ctx, void *result, struct err *err)
 {
-	struct prober p = {ctx, {{.fd = -1}, {.fd = -1}},
-		.answers = &((struct device_ask_result *)result)->answers};
+	const struct netns_probe *request = ctx;
+	cleanup_link_info struct link_info link = {0};
+	struct prober p = PROBER_INIT;
+	cleanup_nl struct nl nl = {0};
 	uint64_t start_ms;
 
-	for (size_t i = 0; i < p.request->addresses.n; i++) {
-		const bool is_v6 = strchr(p.request->addresses.v[i], ':') != NULL;
-
-		if (p.sockets[is_v6].fd < 0 && open_packet_socket(&p, is_v6, err) < 0)
-			return -1;
-	}
-	if (inside_keep_capabilities(0, err) < 0)
+	if (prober_open(&p, &request->addresses, err) < 0 ||
+		inside_keep_capabilities(0, err) < 0 || nl_init(&nl, -1, err) < 0 ||
+		nl_link_get_by_index(&nl, (int)request->ifindex.v, &link, err) < 0 ||
+		prober_bind(&p, &link, &request->addresses, err) < 0)
 		return -1;
 	start_ms = now_ms();
 	for (size_t i = 0; i < ARRAY_SIZE(sending_ms); i++) {
-		listen_until(&p, start_ms + sending_ms[i]);
-		if (send_probes(&p, err) < 0)
+		prober_listen(&p, start_ms + sending_ms[i]);
+		if (prober_send(&p, err) < 0)
 			return -1;
 	}
-	listen_until(&p, start_ms + PROBE_LISTEN_MS);
+	prober_listen(&p, start_ms + PROBE_LISTEN_MS);
+	prober_take_answers(&p, &nl, &((struct device_ask_result *)result)->answers);
 	return 0;
 }

@@ -92,7 +92,7 @@ static void compare_tables(
 			&to->differences);
 }
 
-/* Expired keys count until the kernel removes them, and are not listed. */
+/* Expired keys count until the kernel removes them, but a listing leaves them out. */
 static void find_full_sets(const struct ruleset *present, const struct udp_answers *answers,
 	struct netns_findings *to)
 {

@@ -12,9 +12,10 @@
 #include "common/netdev/netlink/netlink.h"
 #include "common/netdev/netlink/nl_internal.h"
 
-#define DATAGRAM_MAX       65536
-#define ELEMENTS_MAX_BYTES (6u << 20) /* a full set of flows fits */
-#define SOCKETS_MAX_BYTES  (1u << 20)
+#define DATAGRAM_MAX        65536
+#define ELEMENTS_MAX_BYTES  (6u << 20) /* a full set of flows fits */
+#define SOCKETS_MAX_BYTES   (1u << 20)
+#define OWN_TABLE_MAX_BYTES (1u << 20) /* some thousand rules; the watch reads them often */
 
 /* Takes the request. Appends the messages of the answer, and returns 0 or a negative errno. After -EMSGSIZE, which means more
  * than max bytes, the socket is of no further use. */
@@ -102,6 +103,38 @@ bool query_set_names(uint16_t family, const char *table, struct strlist *to)
 	return true;
 }
 
+/* The kernel selects only the rules by their table. */
+bool query_table_is_flushed(uint16_t family, const char *table, bool only_hooks)
+{
+	static const int types[] = {NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETRULE};
+	const struct object_name id = {(uint8_t)family, table, table};
+	cleanup_ruleset struct ruleset found = {0};
+	const struct ruleset_table *own;
+	bool has_chain = false;
+	struct err err;
+	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, &err);
+
+	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
+		struct nl_msg *request = nft_request(types[i], NLM_F_DUMP, id.family);
+
+		if (types[i] == NFT_MSG_GETRULE)
+			nl_put_text(request, NFTA_RULE_TABLE, table, NFT_NAME_MAXLEN);
+		if (exchange(fd, request, OWN_TABLE_MAX_BYTES, &found.messages) < 0)
+			return false;
+	}
+	if (ruleset_index(&found, &err) < 0)
+		return false;
+	own = ruleset_table(&found, &id);
+	LIST_FOR_EACH (const struct chain, chain, &found.chains) {
+		if (!str_equal(chain->id.table, table))
+			continue;
+		if (chain->rules.n == 0 && (chain->hook || !only_hooks))
+			return true;
+		has_chain = true;
+	}
+	return !has_chain || !own || own->is_dormant;
+}
+
 static struct nl_msg *element_request(const struct object_name *set, int flags)
 {
 	struct nl_msg *msg = nft_request(NFT_MSG_GETSETELEM, flags, set->family);
@@ -163,6 +196,8 @@ size_t query_set_size(const struct ruleset_set *set)
 	size_t n = 0;
 	int left;
 
+	if (set->n_keys > 0)
+		return set->n_keys;
 	(void)dump_alone(element_request(&set->id, NLM_F_DUMP), ELEMENTS_MAX_BYTES, &answer);
 	left = (int)answer.len;
 	for (struct nlmsghdr *m = (void *)answer.data; left > 0 && nlmsg_ok(m, left);

@@ -12,7 +12,10 @@ int query_ruleset(int fd, struct ruleset *ret, struct err *err);
 set_lookup_fn query_set;
 /* Adds the names of a table's sets. false: they cannot be read. */
 bool query_set_names(uint16_t family, const char *table, struct strlist *to);
-/* The number of keys that can be read. */
+/* Whether a table is dormant, has no chain, or has a chain without rules. With only_hooks, only base chains need rules. false if
+ * that cannot be read. */
+bool query_table_is_flushed(uint16_t family, const char *table, bool only_hooks);
+/* The number of keys. An older kernel does not report it. Then all keys are read, which can take seconds on a busy node. */
 size_t query_set_size(const struct ruleset_set *set);
 
 /* Finds the socket that would get a connection to this address, which arrives by this link. If the kernel does not tell,

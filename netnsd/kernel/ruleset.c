@@ -6,6 +6,8 @@
 #include <netlink/msg.h>
 #include <string.h>
 
+#define SET_ATTR_COUNT 20 /* NFTA_SET_COUNT, which older kernels lack */
+
 /* --- attributes --------------------------------------------------------------------------- */
 
 const struct nlattr *attr_in(const struct nlattr *nest, int type)
@@ -155,7 +157,8 @@ int ruleset_index(struct ruleset *r, struct err *err)
 		else if (type == NFT_MSG_NEWSET)
 			LIST_ADD(&r->sets,
 				(struct ruleset_set){name_of(m, NFTA_SET_TABLE, NFTA_SET_NAME),
-					(uint32_t)number_of(attr_of(m, NFTA_SET_KEY_LEN))});
+					(uint32_t)number_of(attr_of(m, NFTA_SET_KEY_LEN)),
+					(uint32_t)number_of(attr_of(m, SET_ATTR_COUNT))});
 		else if (type == NFT_MSG_NEWRULE)
 			add_rule(r, m, &at);
 		if (MAX(r->chains.n, MAX(r->sets.n, r->tables.n)) > RULESET_MAX_OBJECTS)

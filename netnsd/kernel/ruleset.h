@@ -56,6 +56,7 @@ struct ruleset {
 		struct ruleset_set {
 			struct object_name id;
 			uint32_t key_size;
+			uint32_t n_keys; /* 0: it is empty, or the kernel reports no count */
 		} *v;
 		size_t n;
 	} sets;

@@ -9,7 +9,8 @@ static const char *const tunnelled_sets[] = {"set4", "set8"};
 
 static bool is_in_earlier_set(int fd, const char *name, const struct buf *key)
 {
-	const struct ruleset_set set = {{NFPROTO_INET, "netclaim", name}, (uint32_t)key->len};
+	const struct ruleset_set set = {
+		.id = {NFPROTO_INET, "netclaim", name}, .key_size = (uint32_t)key->len};
 	cleanup_buf struct buf none = BUF_INIT;
 
 	return query_set(&fd, &set, (const uint8_t *)key->data, &none) == TRUTH_YES;

@@ -35,3 +35,5 @@ inside_job answer_table_set;
 #define ANSWER_TABLE_CHAIN "corrected"
 /* The name of the set of the clients that have called this address. The caller frees it. */
 char *answer_set_name(const char *address);
+/* For a struct netns_verify. ERR_NOT_FOUND: a table is missing. ERR_CONFLICT: one has the rules of an earlier release. */
+inside_job tables_verify;

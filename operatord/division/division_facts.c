@@ -92,6 +92,7 @@ struct division_facts division_facts_of(const struct world *w, const struct row 
 		row->is_silent, row->is_off && (row->write.call || row->write.expected),
 		s->reports_in_use, s->is_in_use_current, s->reports_wants, s->in_use.n > 0,
 		(uint64_t)h->generation, (uint64_t)h->until_s, h->is_gone);
+	add_set(&f, &s->other_hosts);
 	add_set(&f, &h->part);
 	add_set(&f, &h->retired);
 	return (struct division_facts){standing.hash, f.hash};

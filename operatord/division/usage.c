@@ -22,17 +22,32 @@ static uint64_t remove_counted(struct ip_set *rest, const struct ip_set *address
 	return n;
 }
 
+/* Adds what the pods of a live node have in the ranges, and what it has found on other hosts. */
+static void count_use(struct usage *u, const struct row *row, const struct ip_set *ranges,
+	struct ip_set *of_pods, struct ip_set *of_hosts)
+{
+	cleanup_ip_set struct ip_set own = ip_set_common(ranges, &row->status.in_use),
+				     others = ip_set_common(&own, &row->status.other_hosts);
+
+	ip_set_remove(&own, &others);
+	ip_set_append_all(of_pods, &own);
+	ip_set_append_all(of_hosts, &others);
+	if (own.n > 0)
+		u->user = row_first_by_name(u->user, row);
+	if (others.n > 0)
+		u->finder = row_first_by_name(u->finder, row);
+}
+
 struct usage usage_of(const struct world *w, const struct ip_set *ranges)
 {
-	cleanup_ip_set struct ip_set used = {0}, held = {0}, rest = {0};
+	cleanup_ip_set struct ip_set used = {0}, of_hosts = {0}, held = {0}, rest = {0};
 	struct usage u = {.total = ip_set_count(ranges)};
 
 	for (const struct row *row = w->rows; row; row = row->hh.next) {
 		bool holds;
 
 		if (!row_absence(row)) {
-			if (append_common(&used, &row->status.in_use, ranges))
-				u.user = row_first_by_name(u.user, row);
+			count_use(&u, row, ranges, &used, &of_hosts);
 			continue;
 		}
 		holds = append_common(&held, &row->draft.part, ranges);
@@ -42,9 +57,12 @@ struct usage usage_of(const struct world *w, const struct ip_set *ranges)
 		u.n_holders += holds;
 	}
 	ip_set_sort(&used);
+	ip_set_sort(&of_hosts);
 	ip_set_sort(&held);
 	ip_set_add(&rest, ranges);
 	u.used = remove_counted(&rest, &used);
+	u.of_other_hosts = remove_counted(&rest, &of_hosts);
+	u.used += MIN(u.of_other_hosts, UINT64_MAX - u.used);
 	u.held = remove_counted(&rest, &held);
 	u.reserved = remove_counted(&rest, &w->reserved);
 	u.free = ip_set_count(&rest);
@@ -77,6 +95,10 @@ static void describe_fixed(const struct usage *u, struct ip ip, struct buf *to)
 		buf_printf(to,
 			"in use on node %s ('kubectl netclaim explain %s' shows the pod); " ADVICE_FIXED_ADDRESS,
 			u->user->name, address);
+	else if (u->finder)
+		buf_printf(to,
+			"that of another host, as node %s has found ('kubectl netclaim --node=%s status' has the details); choose another address, or give that host another one",
+			u->finder->name, u->finder->name);
 	else if (u->holder)
 		usage_describe_holder(u, to);
 	else
@@ -88,6 +110,8 @@ static void describe_range(const struct usage *u, struct buf *to)
 {
 	buf_printf(to, "%" PRIu64 " of its %" PRIu64 " address%s in use", u->used, u->total,
 		u->total == 1 ? "" : "es");
+	if (u->of_other_hosts > 0)
+		buf_printf(to, " (%" PRIu64 " by other hosts)", u->of_other_hosts);
 	if (u->reserved > 0)
 		buf_printf(to, ", %" PRIu64 " reserved for Nodes, Services or pods of Multus",
 			u->reserved);

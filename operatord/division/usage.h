@@ -16,6 +16,9 @@ struct usage {
 	const struct row *user,
 		*holder; /* the first node by name for used and for held, or NULL */
 	size_t n_holders;
+	uint64_t of_other_hosts; /* those of used that no pod has */
+	const struct row *
+		finder; /* the first node by name that has found such a host, or NULL; it does not count as user for that */
 };
 
 struct usage usage_of(const struct world *w, const struct ip_set *ranges);

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status/network_status.h"
 
+#include "common/kube/objects/network_health.h"
+#include "common/record/json_member.h"
 #include "operatord/division/usage.h"
+#include "operatord/status/rollout.h"
+#include "operatord/world/fallback.h"
 
 #define MAX_NAMED_NODES 5
 #define CURE_OF_NODE_OFF                                                                       \
@@ -18,6 +22,7 @@ struct census {
 	const struct row *ambiguous; /* the first node by name that two entries select */
 	struct ip_set ranges;
 	struct strlist problems;
+	struct network_facts facts;
 };
 
 /* --- nodes -------------------------------------------------------------------------------- */
@@ -62,6 +67,39 @@ static json_int_t count_waiting(
 	return ip_set_count_common(&row->status.wants, ranges) > 0;
 }
 
+/* Whether the node reports a lack with this code, and with this text in this member. */
+static bool has_lack(
+	const struct row *row, const char *code, const char *member, const char *text)
+{
+	json_auto_t *lacks = row->status.lack_codes && strstr(row->status.lack_codes, code)
+				     ? json_loads(row->status.lack_codes, 0, NULL)
+				     : NULL;
+
+	JSON_FOR_EACH (lack, lacks)
+		if (str_equal(text_at(lack, "code"), code) &&
+			str_equal(text_at(lack, member), text))
+			return true;
+	return false;
+}
+
+/* The last report of an absent node says nothing about the present. */
+static void add_facts(struct network_facts *facts, const struct row *row, const char *network)
+{
+	const char *problem = why_not_offered(row, network);
+
+	if (row_absence(row))
+		return;
+	network_facts_add_failure(
+		facts, row->name, json_object_get(row->status.failures, network));
+	facts->has_failed_example |= row->report == REPORT_LACKS_NETWORK &&
+				     has_lack(row, LACK_NO_POD, "entry", network);
+	if (!row->status.lacks || !has_lack(row, LACK_NOT_REGISTERED, "subject", "nrihookd") ||
+		(facts->node_without_nri && strcmp(facts->node_without_nri, row->name) < 0))
+		return;
+	facts->node_without_nri = row->name;
+	facts->nri_problem = problem ? problem : row->status.lacks;
+}
+
 static void count_node(struct census *n, const struct row *row, size_t entry_index)
 {
 	struct node_spec *spec = &(row->owner->origin ? row->owner->origin : row->owner)->spec;
@@ -75,6 +113,7 @@ static void count_node(struct census *n, const struct row *row, size_t entry_ind
 		return;
 	}
 	n->n_selected++;
+	add_facts(&n->facts, row, entry->name);
 	if (why_not_offered(row, entry->name))
 		add_lacking(n, row);
 	else
@@ -203,11 +242,17 @@ static json_t *encode_addresses(const struct world *w, struct census *n)
 
 /* --- networks ----------------------------------------------------------------------------- */
 
+static bool is_rolling_out(const struct config *c)
+{
+	return !c->invalid && !c->spec.invalid && !c->contested && !c->unstorable &&
+	       !c->obstacle && !config_is_stopped(c) && !rollout_is_complete(c);
+}
+
 static json_t *network_status(const struct world *w, const struct config *c, size_t first)
 {
 	const char *name = c->spec.entries[first].name;
-	json_t *addresses, *problems;
-	struct census n = {0};
+	json_t *addresses, *problems, *status;
+	struct census n = {.facts.is_rolling_out = is_rolling_out(c)};
 
 	for (size_t i = first; i < c->spec.n_entries; i++) {
 		if (c->spec.entries[i].first != first)
@@ -234,8 +279,14 @@ static json_t *network_status(const struct world *w, const struct config *c, siz
 		(void)json_array_append_new(problems, json_string(n.problems.v[i]));
 	ip_set_fini(&n.ranges);
 	strlist_fini(&n.problems);
-	return json_pack("{ss so so* sI so*}", "name", name, "nodes", encode_nodes(&n, name),
+	status = json_pack("{ss so so* sI so*}", "name", name, "nodes", encode_nodes(&n, name),
 		"addresses", addresses, "podsWaiting", n.n_waiting, "problems", problems);
+	if (n.facts.n_failing_pods > 0)
+		(void)json_object_set_new(
+			status, "podsFailing", json_integer(n.facts.n_failing_pods));
+	(void)json_object_set_new(
+		status, STATUS_HEALTH, network_health_judge(status, &n.facts));
+	return status;
 }
 
 json_t *network_status_list(const struct world *w, const struct config *c)

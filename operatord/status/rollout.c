@@ -3,8 +3,11 @@
 
 #include <string.h>
 
+#include "common/base/shorten.h"
 #include "common/record/json_member.h"
 #include "operatord/world/fallback.h"
+
+#define MAX_CAUSE_OF_PODS 500 /* bytes of a node's message that the stop repeats */
 
 int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *err)
 {
@@ -59,8 +62,18 @@ static void count_obstacle(struct pass *p, struct row *row, struct config *c)
 	}
 }
 
+static bool may_be_cut_off_by(const struct row *row, const struct config *c)
+{
+	return row_has_lost_pods(row) && !c->is_accepted && !config_is_proven(c);
+}
+
 static void count_report(struct pass *p, struct row *row, struct config *c)
 {
+	if (may_be_cut_off_by(row, c)) {
+		count_busy(row, c);
+		c->cut_off = row_first_by_name(c->cut_off, row);
+		return;
+	}
 	c->tally.applied += row->report == REPORT_APPLIED;
 	c->tally.working += report_is_success(row->report);
 	c->tally.silent += row->report == REPORT_NONE;
@@ -78,6 +91,7 @@ static void count_report(struct pass *p, struct row *row, struct config *c)
 	switch (row->report) {
 	case REPORT_APPLIED:
 	case REPORT_NO_ADDRESSES:
+	case REPORT_CUT_OFF:
 	case REPORT_LACKS_NETWORK: break;
 	case REPORT_LACKS_AS_BEFORE: c->degraded = row_first_by_name(c->degraded, row); break;
 	case REPORT_PENDING:
@@ -144,8 +158,34 @@ char *describe_obstacle(const struct row *row)
 
 static bool runs_spec_of(const struct row *row, const struct config *c)
 {
-	return row->owner == c && (row->has_spec || row_is_current(row)) &&
-	       (report_is_success(row->report) || (row->report == REPORT_LACKS_AS_BEFORE && !row->status.is_stale));
+	return row->owner == c && row_runs_its_spec(row) && !may_be_cut_off_by(row, c);
+}
+
+static void stop_for_pods(struct pass *p, struct config *c)
+{
+	cleanup_free char *cause = str_shorten(c->cut_off->status.lacks ? c->cut_off->status.lacks : "", MAX_CAUSE_OF_PODS);
+	cleanup_free char *message = xasprintf("running pods on node %s are cut off since this change: %s", c->cut_off->name, cause);
+
+	config_stop_for_pods(c, c->cut_off, message);
+	p->next = p->now;
+}
+
+/* A node that cannot report on its return has not cleared the change. row may be NULL. */
+static void judge_return(struct pass *p, struct config *c, const struct row *row)
+{
+	const bool has_returned = row && row->owner == c->fallback && row_runs_its_spec(row) && !row->status.is_stale;
+
+	if (has_returned && row->n_cut_off >= stop_count_pods(c)) {
+		if (row_has_lost_pods(row)) /* its excuse is not stored yet */
+			return;
+		json_decref(take_ptr(c->stopped));
+	} else if (has_returned || !row || !row->is_node || row->is_down ||
+		   (!report_is_success(row->report) && has_come(p, row->since_ms + p->limits->deadline_ms))) {
+		stop_undo_change(c);
+	} else {
+		return;
+	}
+	p->next = p->now;
 }
 
 /* Trouble after a complete rollout is that of a node and not of the spec, so it is not remembered. */
@@ -160,6 +200,10 @@ static void remember_outcome(struct pass *p, struct config *c)
 		json_decref(take_ptr(c->stopped));
 		p->next = p->now;
 	}
+	if (stop_is_on_trial(c) && c->fallback)
+		judge_return(p, c, stopper);
+	if (c->cut_off && stop_count_pods(c) == 0)
+		stop_for_pods(p, c);
 	if (c->obstacle && !c->stopped) {
 		cleanup_free char *message = describe_obstacle(c->obstacle);
 
@@ -251,7 +295,8 @@ static enum step decide(struct pass *p, const struct row *row)
  * harm. */
 static bool has_trouble(const struct row *row)
 {
-	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->report == REPORT_PENDING;
+	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->report == REPORT_PENDING ||
+	       row_has_lost_pods(row);
 }
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)
@@ -260,7 +305,7 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
 		c->tally = (struct tally){0};
-		c->obstacle = c->unstorable = c->awaited = c->degraded = NULL;
+		c->obstacle = c->cut_off = c->unstorable = c->awaited = c->degraded = NULL;
 	}
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		count(&p, row);

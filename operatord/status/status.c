@@ -82,6 +82,26 @@ static char *stop_text(const struct config *c)
 	return buf_take(&text);
 }
 
+/* It begins with the message of the stop, by which fallback.c knows that the stop is stored. */
+static char *cut_off_text(const struct config *c)
+{
+	const long long generation = json_integer_value(json_object_get(c->last_good, "generation"));
+	struct buf text = BUF_INIT;
+
+	buf_puts(&text, text_at(c->stopped, "message"));
+	if (stop_is_on_trial(c)) {
+		buf_printf(&text, ". The node is returning to the last good configuration, generation %lld, to see whether that cures them", generation);
+		return buf_take(&text);
+	}
+	if (c->last_good)
+		buf_printf(&text, ". No part of the change is in force, not even its filters: all nodes get the last good configuration, generation %lld", generation);
+	else
+		buf_puts(&text, ". No last good configuration is known, so the node keeps the change");
+	buf_printf(&text, ". Correct the change. To apply it all the same, set the chart's value acceptChange to %s, or: kubectl annotate --overwrite ndcc %s " ANNOTATION_ACCEPT "=%s",
+		c->change_id, c->name, c->change_id);
+	return buf_take(&text);
+}
+
 char *status_explain_unstorable(const struct config *c)
 {
 	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields of this configuration. Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
@@ -106,6 +126,9 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 	} else if (ledger_problem && c->spec.n_supplies > 0) {
 		wanted.reason = "AddressesNotDivided";
 		*ret_text = xstrdup(ledger_problem);
+	} else if (stop_count_pods(c) > 0) {
+		wanted.reason = stop_is_on_trial(c) ? "InProgress" : "Stopped";
+		*ret_text = cut_off_text(c);
 	} else if (c->obstacle || config_is_stopped(c)) {
 		wanted.reason = "Stopped";
 		*ret_text = stop_text(c);

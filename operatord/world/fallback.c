@@ -7,6 +7,10 @@
 #include "common/base/siphash.h"
 #include "common/record/json_member.h"
 
+/* Members of STATUS_STOPPED. */
+#define STOP_PODS   "podsCutOff"
+#define STOP_UNDONE "undone"
+
 static uint64_t hash_of_text(const char *text)
 {
 	return text ? siphash_stable(text, strlen(text)) : 0;
@@ -36,6 +40,18 @@ static void follow_member(
 	*own = json_deep_copy(new);
 }
 
+/* With the generation, an ID that stays in the values does not accept the same change when it is made again.
+ * The letter keeps YAML from reading the ID as a number. */
+static void identify_change(struct config *c)
+{
+	const uint64_t from = hash_of_text(text_at(c->last_good, SAVED_SPEC));
+	const uint64_t generation =
+		(uint64_t)json_integer_value(json_object_get(c->last_good, "generation"));
+
+	(void)snprintf(c->change_id, sizeof(c->change_id), "c%08" PRIx32,
+		(uint32_t)((from >> 32 ^ hash_of_text(c->spec.text)) + generation));
+}
+
 void fallback_read(struct config *c, const json_t *object, bool is_known)
 {
 	const json_t *before = is_known ? c->status : NULL,
@@ -52,7 +68,10 @@ void fallback_read(struct config *c, const json_t *object, bool is_known)
 	follow_member(&c->stopped, STATUS_STOPPED, before, now);
 	c->attempt = hash_of_text(c->spec.text) ^
 		     hash_of_text(find_annotation(object, ANNOTATION_RETRY));
-	if (!stop_has_hash(c, "attempt", c->attempt))
+	identify_change(c);
+	c->is_accepted = str_equal(find_annotation(object, ANNOTATION_ACCEPT), c->change_id);
+	if (!stop_has_hash(c, "attempt", c->attempt) ||
+		(c->is_accepted && stop_count_pods(c) > 0))
 		json_decref(take_ptr(c->stopped));
 }
 
@@ -81,12 +100,76 @@ void config_stop(struct config *c, const struct row *row, const char *message)
 		encode_hash(hash_of_text(row->variant->text)));
 }
 
+void config_stop_for_pods(struct config *c, const struct row *row, const char *message)
+{
+	config_stop(c, row, message);
+	(void)json_object_set_new(
+		c->stopped, STOP_PODS, json_integer((json_int_t)row->n_cut_off));
+}
+
+size_t stop_count_pods(const struct config *c)
+{
+	return (size_t)MAX(json_integer_value(json_object_get(c->stopped, STOP_PODS)), 0);
+}
+
+static bool stop_is_undone(const struct config *c)
+{
+	return json_is_true(json_object_get(c->stopped, STOP_UNDONE));
+}
+
+bool stop_is_on_trial(const struct config *c)
+{
+	return stop_count_pods(c) > 0 && !stop_is_undone(c) && c->last_good;
+}
+
+void stop_undo_change(struct config *c)
+{
+	(void)json_object_set_new(c->stopped, STOP_UNDONE, json_true());
+}
+
+/* Whether the API server has the stop. Once the node is back on the last good spec, it reports no pod as cut off, so an
+ * operator that restarts without the stop would try the change again.
+ * An older CRD keeps only the condition. */
+static bool stop_is_stored(const struct config *c)
+{
+	const char *message = text_at(c->stopped, "message");
+
+	return str_equal(text_at(json_object_get(c->status, STATUS_STOPPED), "message"),
+		       message) ||
+	       str_has_prefix(text_at(find_condition(c->status, CONDITION_ROLLOUT), "message"),
+		       message);
+}
+
 bool stop_is_obsolete(struct config *c, const struct row *row)
 {
 	return row->is_node && !c->invalid &&
 	       (!selector_matches(&c->selector, &row->labels) ||
 		       !stop_has_hash(c, "variant",
 			       hash_of_text(node_spec_variant(&c->spec, &row->labels)->text)));
+}
+
+/* --- pods that are cut off ---------------------------------------------------------------- */
+
+bool row_runs_its_spec(const struct row *row)
+{
+	return row->owner && (row->has_spec || row_is_current(row)) &&
+	       (report_is_success(row->report) ||
+		       (row->report == REPORT_LACKS_AS_BEFORE && !row->status.is_stale));
+}
+
+bool row_has_lost_pods(const struct row *row)
+{
+	return row->n_cut_off > row->n_excused;
+}
+
+/* Pods are excused only if they are cut off while the node runs the last good spec. */
+size_t row_wanted_excused(const struct row *row)
+{
+	if (row->n_cut_off == row->n_excused || row->status.is_stale || !row_runs_its_spec(row))
+		return row->n_excused;
+	if (row->owner->origin || config_is_proven(row->owner))
+		return row->n_cut_off;
+	return MIN(row->n_cut_off, row->n_excused);
 }
 
 /* --- the fallback ------------------------------------------------------------------------- */
@@ -181,9 +264,13 @@ bool fallback_takes(const struct config *c, const struct row *row, const struct 
 
 	if (!row->exists || (!row->has_pools && !has_it) || row->is_set_back)
 		return true;
+	if (stop_count_pods(c) > 0 &&
+		(!has_it || stop_is_undone(c) || (row_has_lost_pods(row) && stop_is_stored(c))))
+		return true;
 	if (has_it)
 		return wanted->mistake != NULL;
-	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK)
+	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK ||
+		row_has_lost_pods(row))
 		return true; /* by an earlier change */
 	old = node_spec_variant(&c->fallback->spec, &row->labels);
 	if (predates_fallback(c, row, old))

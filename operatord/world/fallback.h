@@ -12,8 +12,10 @@
 #include "operatord/world/world.h"
 
 /* Of a ClusterConfig. A new value makes a stopped rollout try again. */
-#define ANNOTATION_RETRY "netclaim-retry"
-#define STATUS_STOPPED   "stopped"
+#define ANNOTATION_RETRY  "netclaim-retry"
+/* Of a ClusterConfig. With the ID of the present change, that change may cut pods off. */
+#define ANNOTATION_ACCEPT "netclaim-accept-change"
+#define STATUS_STOPPED    "stopped"
 
 /* Reads an event of the ClusterConfig, before c->status is replaced. is_known: c is about this very object. */
 void fallback_read(struct config *c, const json_t *object, bool is_known);
@@ -23,8 +25,23 @@ void config_set_proven(struct config *c);
 bool config_is_stopped(const struct config *c);
 /* Remembers that this node has stopped the rollout. */
 void config_stop(struct config *c, const struct row *row, const char *message);
+/* The same for a node whose pods are cut off. It then returns to the last good spec. */
+void config_stop_for_pods(struct config *c, const struct row *row, const char *message);
+/* How many pods that node had reported then; 0 if the rollout is not stopped for pods. */
+size_t stop_count_pods(const struct config *c);
+/* Whether the rollout is stopped for pods, and the node's return has yet to show whether the change is the cause. */
+bool stop_is_on_trial(const struct config *c);
+/* Records that the change is the cause, so all nodes return to the last good spec. */
+void stop_undo_change(struct config *c);
 /* Whether the node that has stopped the rollout would now get other networks, or none, because its labels have changed. */
 bool stop_is_obsolete(struct config *c, const struct row *row);
+
+/* Whether the node has its owner's spec, and has finished applying it. */
+bool row_runs_its_spec(const struct row *row);
+/* Whether more of its pods are cut off than with the last good spec. */
+bool row_has_lost_pods(const struct row *row);
+/* How many of its pods are cut off even with the last good spec: the value for ANNOTATION_EXCUSED. */
+size_t row_wanted_excused(const struct row *row);
 
 /* Creates and frees the fallbacks. If it has, it sets w->replan and w->has_new_specs. */
 void fallbacks_update(struct world *w);

@@ -5,6 +5,7 @@
 
 #include "common/base/shorten.h"
 #include "common/kube/documents/json_hash.h"
+#include "common/kube/objects/network_health.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/world/holding.h"
@@ -15,6 +16,7 @@
 #define MAX_IN_USE     8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
 #define MAX_ITEMS      256  /* subnets, pools or networks */
 #define MAX_NAME       64
+#define MAX_CUT_OFF    1000000 /* pods */
 
 static char *bounded_text(const char *text, size_t max_bytes)
 {
@@ -78,7 +80,12 @@ static bool has_element(const json_t *list, const json_t *wanted)
 	return false;
 }
 
-/* Whether the node lacks only what it lacked before the last change. Release 0.5.0 reports no codes. */
+static bool is_cut_off(const json_t *lack)
+{
+	return str_equal(text_at(lack, "code"), LACK_CUT_OFF);
+}
+
+/* Whether the node lacks only what it lacked before the last change, beside pods that are cut off. Release 0.5.0 reports no codes. */
 static bool lacked_all(const json_t *object, const json_t *applied)
 {
 	const char *codes = find_annotation(object, ANNOTATION_LACKED_CODES);
@@ -89,7 +96,8 @@ static bool lacked_all(const json_t *object, const json_t *applied)
 		return had_all_messages(find_annotation(object, ANNOTATION_LACKED),
 			text_at(applied, "message"));
 	for (size_t i = 0; i < MIN(json_array_size(lacks), (size_t)MAX_CONDITION_LACKS); i++)
-		if (!has_element(before, json_array_get(lacks, i)))
+		if (!has_element(before, json_array_get(lacks, i)) &&
+			!is_cut_off(json_array_get(lacks, i)))
 			return false;
 	return true;
 }
@@ -105,6 +113,13 @@ static enum report judge_applied(const json_t *object, const char *before)
 		return REPORT_APPLIED;
 	if (str_equal(reason, REASON_NO_ADDRESSES))
 		return REPORT_NO_ADDRESSES;
+	if (str_equal(reason, REASON_CUT_OFF))
+		return REPORT_CUT_OFF;
+	/* The node may have been inspecting its pods before the change, too. */
+	if (str_equal(reason, REASON_INSPECTING) ||
+		json_find_by(
+			json_object_get(applied, CONDITION_LACKS), "code", LACK_INSPECTING))
+		return REPORT_PENDING;
 	/* An older CRD drops the list of networks, without which a loss cannot be seen. */
 	if (str_equal(reason, REASON_LACKS_NETWORK) && (networks_of(status) || !before))
 		return REPORT_LACKS_NETWORK;
@@ -168,7 +183,33 @@ enum report read_report(const json_t *object, char **ret_cause)
 bool report_is_success(enum report report)
 {
 	return report == REPORT_APPLIED || report == REPORT_NO_ADDRESSES ||
-	       report == REPORT_LACKS_NETWORK;
+	       report == REPORT_LACKS_NETWORK || report == REPORT_CUT_OFF;
+}
+
+static size_t parse_pods(const char *text)
+{
+	int64_t n;
+
+	return text && parse_i64(text, 0, MAX_CUT_OFF, &n) == 0 ? (size_t)n : 0;
+}
+
+/* An older CRD drops the list of lacks, which has the number. The reason PodsCutOff then counts as one pod. */
+size_t read_cut_off(const json_t *object)
+{
+	const json_t *applied = find_condition(json_object_get(object, "status"), "Applied");
+	size_t n = 0;
+
+	JSON_FOR_EACH (lack, json_object_get(applied, CONDITION_LACKS))
+		if (is_cut_off(lack))
+			n = MIN(n + parse_pods(text_at(lack, "subject")), (size_t)MAX_CUT_OFF);
+	if (n == 0)
+		n = str_equal(text_at(applied, "reason"), REASON_CUT_OFF);
+	return n > 0 && !is_stale(object) ? n : 0;
+}
+
+size_t read_excused(const json_t *object)
+{
+	return parse_pods(find_annotation(object, ANNOTATION_EXCUSED));
 }
 
 /* --- the details -------------------------------------------------------------------------- */
@@ -186,6 +227,15 @@ static void read_in_use(struct node_status *s, const json_t *status)
 	s->reports_in_use = true;
 	s->is_in_use_current =
 		all.n == 0 && !s->is_stale && json_object_get(status, "observedGeneration");
+}
+
+static void read_other_hosts(struct node_status *s, const json_t *list)
+{
+	cleanup_ip_set struct ip_set all = {0};
+
+	ip_set_fini(&s->other_hosts);
+	if (list && spans_decode(list, &all))
+		s->other_hosts = ip_set_take(&all, MAX_IN_USE, MAX_IN_USE);
 }
 
 /* An older definition of the NodeConfig drops the subnets. The pods may then wait in any. */
@@ -255,7 +305,10 @@ void node_status_read(struct node_status *s, const json_t *object)
 
 	s->is_stale = is_stale(object);
 	read_in_use(s, status);
+	read_other_hosts(s, json_object_get(addresses, CONDITION_OTHER_HOSTS));
 	read_wants(s, addresses);
+	json_decref(s->failures);
+	s->failures = node_failures_read(status);
 	read_waiting(s, json_object_get(addresses, CONDITION_WAITING));
 	read_networks(s, networks_of(status));
 	read_lack_codes(s, json_object_get(applied, CONDITION_LACKS));
@@ -268,7 +321,9 @@ void node_status_read(struct node_status *s, const json_t *object)
 void node_status_fini(struct node_status *s)
 {
 	ip_set_fini(&s->in_use);
+	ip_set_fini(&s->other_hosts);
 	ip_set_fini(&s->wants);
+	json_decref(s->failures);
 	json_decref(s->waiting);
 	json_decref(s->networks);
 	free(s->lacks);

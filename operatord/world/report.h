@@ -3,6 +3,7 @@
 
 /* What a node reports in the status of its NodeConfig. Nodes are not trusted, so all sizes are bounded. */
 
+#include "common/kube/objects/cut_off.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/ip_set.h"
 
@@ -12,6 +13,7 @@ enum report {
 	REPORT_APPLIED,
 	REPORT_NO_ADDRESSES,  /* applied, but a pool has no addresses left for this node */
 	REPORT_LACKS_NETWORK, /* some networks are unavailable, but not because of a change */
+	REPORT_CUT_OFF, /* applied, but running pods are cut off; rollout.h finds out whether by this change */
 	REPORT_LACKS_AS_BEFORE, /* it lacks something else, which it also lacked before the last change */
 	REPORT_LOST_NETWORK, /* a change has taken a network from it */
 	REPORT_REFUSED,
@@ -22,20 +24,26 @@ enum report {
 
 /* Judges a NodeConfig. If ret_cause is not NULL it gets an explanation, which the caller frees, or NULL. */
 enum report read_report(const json_t *object, char **ret_cause);
-/* Whether the configuration is applied, apart from missing adapters or addresses. */
+/* Whether the configuration is applied, apart from missing adapters, addresses or routers. */
 bool report_is_success(enum report report);
+/* The number of pods that a change has cut off, by the report on the present spec. */
+size_t read_cut_off(const json_t *object);
+/* ANNOTATION_EXCUSED, or 0. */
+size_t read_excused(const json_t *object);
 
 /* The details. A zeroed struct is that of a node that has never reported. */
 struct node_status {
-	bool is_stale;          /* it is about an earlier generation */
-	bool reports_in_use;    /* there was a report with in_use */
-	bool is_in_use_current; /* in_use is that of this generation */
-	bool reports_wants;     /* it says whether pods wait for addresses */
-	bool lacks_networks;    /* networks has one that is not offered */
-	struct ip_set in_use;   /* from the last report that listed addresses */
-	struct ip_set wants;    /* the subnets in which pods wait for an address */
+	bool is_stale;             /* it is about an earlier generation */
+	bool reports_in_use;       /* there was a report with in_use */
+	bool is_in_use_current;    /* in_use is that of this generation */
+	bool reports_wants;        /* it says whether pods wait for addresses */
+	bool lacks_networks;       /* networks has one that is not offered */
+	struct ip_set in_use;      /* from the last report that listed addresses */
+	struct ip_set other_hosts; /* those of in_use that no pod of the node has */
+	struct ip_set wants;       /* the subnets in which pods wait for an address */
 	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */
 	json_t *networks; /* network -> true, or why it is not offered; NULL if not reported */
+	json_t *failures; /* node_failures_read() */
 	char *lacks;      /* the message of the condition Applied if that is False, or NULL */
 	char *lack_codes; /* its CONDITION_LACKS as JSON, or NULL */
 };

@@ -36,7 +36,8 @@ uint64_t version_of(const json_t *object)
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
 JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
-	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {LEDGER_RELEASE, NULL});
+	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {ANNOTATION_ACCEPT, NULL}, {ANNOTATION_EXCUSED, NULL},
+	{LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -197,7 +198,9 @@ static void take_report(struct row *row, const json_t *object, uint64_t spec)
 	if (!is_only_part || !row->status.is_stale) {
 		free(row->message);
 		row->report = read_report(object, &row->message);
+		row->n_cut_off = read_cut_off(object);
 	}
+	row->n_excused = read_excused(object);
 	if (!row->exists)
 		row->since_ms = written_ms(object);
 	else if ((row->spec != spec && !is_only_part) || row->report != before)
@@ -265,6 +268,7 @@ static void object_deleted(struct row *row, uint64_t version)
 {
 	row->exists = row->recreate = false;
 	row->held = 0;
+	row->n_cut_off = row->n_excused = 0;
 	read_ranges(row, NULL);
 	node_status_fini(&row->status);
 	if (version >= row->write.expected)
@@ -517,15 +521,10 @@ const char *row_absence(const struct row *row)
 	return row->is_silent ? "has stopped reporting" : NULL;
 }
 
-bool row_is_current(const struct row *row)
-{
-	return row->exists &&
-	       (row->spec == row->wanted || (row->write.sent == row->wanted && row->write.stored == row->spec));
-}
-
 bool row_lacks_annotation(const struct row *row)
 {
-	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages))
+	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages) ||
+		row->n_excused != row_wanted_excused(row))
 		return true;
 	if (!row_is_current(row))
 		return !row->is_adopted && !row->is_foreign;

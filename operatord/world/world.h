@@ -30,6 +30,8 @@
 #define NODE_CONFIGS   "ciliumnetworkdrivernodeconfigs"
 #define CLUSTER_CONFIGS "ciliumnetworkdriverclusterconfigs"
 
+#define CHANGE_ID_SIZE sizeof("c01234567")
+
 #define UNTIL_FIELDS_RETURN "Until the fields are back, the operator changes nothing, and no node gets more addresses"
 
 enum source {
@@ -98,6 +100,7 @@ struct row {
 	bool has_spaces;      /* one of its address pools has an addressSpace */
 	bool has_annotations;
 	enum report report;
+	size_t n_cut_off, n_excused; /* read_cut_off() of that report, and read_excused() */
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
 	uint64_t rest;          /* hash of all but its addresses in use */
@@ -172,6 +175,8 @@ struct config {
 	struct config *fallback; /* NULL unless the rollout is stopped, and an earlier one was complete */
 	json_t *last_good, *stopped; /* these members of the status as they should be, or NULL */
 	uint64_t attempt;        /* a stable hash of the spec and of ANNOTATION_RETRY */
+	char change_id[CHANGE_ID_SIZE]; /* identifies the step from the last good spec to this one */
+	bool is_accepted;        /* ANNOTATION_ACCEPT has that ID */
 	const char *mistake;     /* that of the variant of one of its nodes, or NULL */
 
 	/* decisions: a node that an older configuration has, by which this one is conflicting,
@@ -187,6 +192,7 @@ struct config {
 		size_t down, down_behind; /* nodes that are not Ready, and those of them without the spec */
 	} tally;
 	const struct row *obstacle; /* a node that keeps the others from getting the spec; NULL: none */
+	const struct row *cut_off;  /* the first node by name whose pods the spec may have cut off, or NULL */
 	const struct row *unstorable; /* the first node by name with is_unstorable, or NULL */
 	const struct row *awaited;  /* the first busy node by name, or NULL */
 	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */

@@ -73,3 +73,10 @@ void row_drop_if_unused(struct world *w, struct row *row)
 	HASH_DELETE(hh, w->rows, row);
 	row_free(row);
 }
+
+bool row_is_current(const struct row *row)
+{
+	return row->exists &&
+	       (row->spec == row->wanted ||
+		       (row->write.sent == row->wanted && row->write.stored == row->spec));
+}

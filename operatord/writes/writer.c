@@ -146,12 +146,16 @@ static void patch_set(json_t *patch, const char *path, json_t *value)
 
 static void patch_annotations(json_t *patch, const struct world *world, const struct row *row)
 {
+	const size_t n_excused = row_wanted_excused(row);
+
 	if (!row->has_annotations)
 		patch_set(patch, "/metadata/annotations", json_object());
 	if (!str_equal(row->shortages, row->wanted_shortages))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
+	if (row->n_excused != n_excused)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_EXCUSED, n_excused > 0 ? json_sprintf("%zu", n_excused) : NULL);
 	if (!row->is_adopted && (row->step == STEP_REPLACE || row_is_current(row) || !row->is_foreign))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
 	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)
@@ -287,7 +291,7 @@ static uint64_t facts_of(const struct world *w, const struct config *c)
 {
 	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
 		c->tally.working, c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0,
-		w->multus_pods.n_left_changes, config_is_proven(c), c->stopped ? c->attempt : 0, c->tally.busy > 0, c->tally.down_behind};
+		w->multus_pods.n_left_changes, config_is_proven(c), json_hash(c->stopped), c->tally.busy > 0, c->tally.down_behind};
 
 	return hash_bytes_64(facts, sizeof(facts));
 }

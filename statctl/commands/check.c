@@ -23,6 +23,7 @@
 #include "statctl/check/node_groups.h"
 #include "statctl/check/policy.h"
 #include "statctl/check/route_warnings.h"
+#include "statctl/check/skipped.h"
 #include "statctl/check/trust_warnings.h"
 #include "statctl/check/words.h"
 #include "statctl/planning/cluster_plan.h"
@@ -50,6 +51,7 @@ struct checking {
 	json_t *of_networks; /* the same for those that networks stand for */
 	struct known_pools pools;
 	json_t *others;  /* the names of other drivers, as keys */
+	struct skipped skipped;
 	struct strlist mistakes; /* for standard error: with -o json and -o yaml those that are in no object */
 	struct address_warnings addresses;
 	struct config_conflicts conflicts;
@@ -680,6 +682,8 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 
 	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !is_values(m, o)) {
 		check_kind(c, m, o);
+		if (!prints_objects(c))
+			skipped_add_document(&c->skipped, m, o);
 		return;
 	}
 	if (manifest_open(m, o, is_claim ? &claim_form_mask : NULL, c->driver, &doc, &err) < 0) {
@@ -691,6 +695,8 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 		check_claim(c, doc, o->path, &examined);
 	else
 		check_node_or_group(c, doc, o, &warnings);
+	if (may_be_values(o))
+		skipped_add_values(&c->skipped, doc);
 	if (strcmp(o->kind, "DeviceClass") == 0)
 		check_class_pool(c, doc, o->path, &warnings);
 	strlist_add_all(&warnings, &examined.warnings);
@@ -717,9 +723,13 @@ static void print_result(const struct checking *c)
 		(void)json_array_append_new(drivers, json_string(name));
 		buf_printf(&others, "%s%s", others.len ? ", " : "", name);
 	}
-	if (c->request->format != OUTPUT_TABLE)
-		output_tree(c->request->format, json_pack("{sO sO}", "objects", c->objects, "otherDrivers", drivers));
-	else if (others.len > 0)
+	if (c->request->format != OUTPUT_TABLE) {
+		output_tree(c->request->format, json_pack("{sO sO so so}", "objects", c->objects, "otherDrivers", drivers,
+			"skippedDocuments", skipped_encode(&c->skipped.documents), "skippedValues", skipped_encode(&c->skipped.values)));
+		return;
+	}
+	skipped_print(&c->skipped);
+	if (others.len > 0)
 		output_line(TINT_NONE, "Not checked: parameters for %s", others.data);
 }
 
@@ -816,6 +826,7 @@ static int check_files(const struct request *request, struct planned_config *pla
 	address_warnings_fini(&c.addresses);
 	config_conflicts_fini(&c.conflicts);
 	json_decref(c.others);
+	skipped_fini(&c.skipped);
 	known_pools_fini(&c.pools);
 	for (size_t i = 0; i < c.n_files; i++)
 		manifest_fini(&c.files[i]);

@@ -41,6 +41,7 @@ struct request {
 	bool cluster; /* `kubectl netclaim` runs statctl, and serves its requests: relay.h */
 	const char *node, *sysfs_root; /* NULL: not specified */
 	int64_t sample;                /* nodes on which a network is tested */
+	bool takes_last_device;        /* test may take a node's last free device */
 	const struct multus_options *multus;
 	bool isolates_namespaces; /* convert limits a network to the namespaces of its definitions */
 };

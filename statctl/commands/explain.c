@@ -272,22 +272,39 @@ static size_t explain_pod(const struct request *r, const struct facts *f)
 
 /* --- pools ------------------------------------------------------------------------------------ */
 
+static size_t explain_vf_pool(const char *name, const struct facts *f)
+{
+	const struct pool_status *first = vf_pool_find(&f->pools, name);
+	cleanup_free char *use = first ? vf_pool_describe(&f->pools, first) : NULL;
+
+	if (!first)
+		return 0;
+	output_line(TINT_HEAD, "VF pool %s", name);
+	output_field("devices", TINT_NONE, "%s", use);
+	return 1;
+}
+
 static size_t explain_pool(const struct request *r, const struct facts *f)
 {
 	const struct pool_status *p = LIST_FIND(&f->pools.pools, name, r->operands[0]);
+	cleanup_free char *shared = p && p->vf_pool ? vf_pool_describe(&f->pools, p) : NULL;
 
 	if (!p)
-		return 0;
+		return explain_vf_pool(r->operands[0], f);
 	output_line(TINT_HEAD, "%s", pool_status_title(p).s);
 	output_field("devices", TINT_NONE, "%zu, of which %zu %s taken", p->devices.n, p->allocated.n,
 		p->allocated.n == 1 ? "is" : "are");
 	if (p->free_devices.v > 0)
 		output_field("free", TINT_NONE, "%s for %zu more pod%s", p->is_network.v ? "interfaces" : "shares",
 			(size_t)p->free_devices.v, plural((size_t)p->free_devices.v));
+	else if (p->free_devices.set && p->devices.n > 0)
+		output_field("free", TINT_NONE, "none");
+	if (shared)
+		output_field("VF pool", TINT_NONE, "%s has %s", p->vf_pool, shared);
 	if (p->why_empty)
 		output_field("empty", TINT_BAD, "%s", p->why_empty);
 	explain_filter_of_pool(p);
-	output_field("see also", TINT_NONE, "statctl devices");
+	output_field("see also", TINT_NONE, "%s devices", f->status.standalone.v ? "statctl" : "kubectl netclaim");
 	return 1;
 }
 

@@ -2,6 +2,7 @@
 /* The command "pools": filter, number of devices and usage of each configured pool. */
 #include "common/record/json_member.h"
 #include "statctl/commands/commands.h"
+#include "statctl/output/titles.h"
 
 #define MAX_NAMED 8 /* devices in no pool that are named without -o wide */
 
@@ -31,6 +32,23 @@ static void show_empty(const struct pools_result *r)
 			output_blank();
 		is_first = false;
 		output_line(TINT_BAD, r->pools.v[i].is_network.v ? "Network %s has no device: %s" : "Pool %s is empty: %s", r->pools.v[i].name, r->pools.v[i].why_empty);
+	}
+}
+
+static void show_vf_pools(const struct pools_result *r)
+{
+	bool is_first = true;
+
+	LIST_FOR_EACH (const struct pool_status, p, &r->pools) {
+		cleanup_free char *use = NULL;
+
+		if (!p->vf_pool || vf_pool_find(r, p->vf_pool) != p)
+			continue;
+		if (is_first)
+			output_blank();
+		is_first = false;
+		use = vf_pool_describe(r, p);
+		output_line(TINT_NONE, "The VF pool %s has %s. TAKEN counts only the VFs of a network's own pods.", p->vf_pool, use);
 	}
 }
 
@@ -117,8 +135,10 @@ static void show(const struct request *request, struct pools_result *r)
 	output_table_print(&table, r->pools.v, r->pools.n, request->format);
 	if (request->format != OUTPUT_NAME)
 		show_empty(r);
-	if (request->format != OUTPUT_NAME && !request->operands[0])
-		show_unmatched(&r->unmatched, request->format);
+	if (request->format == OUTPUT_NAME || request->operands[0])
+		return;
+	show_vf_pools(r);
+	show_unmatched(&r->unmatched, request->format);
 }
 
 int run_pools(struct statctl *s, const struct request *request, struct err *err)

@@ -74,6 +74,18 @@ static void show_sentences(const char *heading, enum tint tint, const struct str
 		output_line(tint, "  %s", sentences->v[i]);
 }
 
+static void show_notes(const struct status_result *r)
+{
+	cleanup_strlist struct strlist others = {0};
+
+	for (size_t i = 0; i < r->notes.n; i++)
+		if (!strlist_has(&r->failures, r->notes.v[i]))
+			strlist_add(&others, r->notes.v[i]);
+	show_sentences("Failing networks", TINT_BAD, &r->failures);
+	show_sentences("Silent routers", TINT_NONE, &r->silent_routers);
+	show_sentences("Notes", TINT_NONE, &others);
+}
+
 static enum tint cell_state(const void *row, const void *ctx UNUSED, struct buf *out)
 {
 	static const char *const bad[] = {"missing", "failed"};
@@ -208,7 +220,7 @@ int run_status(struct statctl *s, const struct request *request, struct err *err
 		show_head(&r, now);
 		show_calls(&r);
 		show_sentences("Missing", TINT_BAD, &r.missing);
-		show_sentences("Notes", TINT_NONE, &r.notes);
+		show_notes(&r);
 		show_peers(&r, now);
 		show_features(&r);
 		show_sentences("Not restricted by this kernel", TINT_NONE, &r.left_open);

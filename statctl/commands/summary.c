@@ -8,7 +8,7 @@
 
 int run_summary(struct statctl *s UNUSED, const struct request *request, struct err *err)
 {
-	json_auto_t *summary = NULL;
+	cleanup_summary struct summary summary = {0};
 
 	if (!request->cluster) {
 		(void)err_set(err, ERR_INVALID,
@@ -18,10 +18,10 @@ int run_summary(struct statctl *s UNUSED, const struct request *request, struct 
 	relay_open();
 	summary = summary_make();
 	if (request->format == OUTPUT_TABLE)
-		summary_print(summary);
+		summary_print(&summary);
 	else
-		output_tree(request->format, json_incref(summary));
-	return summary_has_problem(summary) ? EXIT_DEGRADED : EXIT_SUCCESS;
+		output_tree(request->format, summary_encode(&summary));
+	return summary_has_problem(&summary) ? EXIT_DEGRADED : EXIT_SUCCESS;
 }
 
 int run_report(struct statctl *s, const struct request *request, struct err *err)

@@ -9,17 +9,22 @@ int run_test(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct test_choice choice = {
 		.networks = request->operands,
+		.takes_last_device = request->takes_last_device,
 		.namespace =
 			request->multus->namespace ? request->multus->namespace : "default",
 		.node = request->node,
 		.sample = (size_t)request->sample,
 	};
-	json_t *rows;
+	struct test_rows rows = {0};
+	int status = -1;
 
 	if (request->cluster)
 		relay_open();
-	rows = request->cluster ? cluster_test(&choice, err) : host_test(s, &choice, err);
-	if (!rows)
-		return -1;
-	return test_report_print(rows, request->format) ? EXIT_DEGRADED : EXIT_SUCCESS;
+	if ((request->cluster ? cluster_test(&choice, &rows, err)
+			      : host_test(s, &choice, &rows, err)) == 0) {
+		test_report_print(&rows, request->cluster, request->format);
+		status = test_report_result(&rows) == CHECK_BAD ? EXIT_DEGRADED : EXIT_SUCCESS;
+	}
+	test_rows_fini(&rows);
+	return status;
 }

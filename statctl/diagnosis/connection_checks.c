@@ -102,23 +102,31 @@ static char *describe_way(const struct way *way)
 	return buf_take(&text);
 }
 
-/* A changed interface may be the reason why its next hop does not answer. */
-static const char *cure_of_silence(const struct diagnosis *d, const struct way *way)
+/* A changed interface may be the reason why its next hop does not answer. Unless the router answers, the wire may be the
+ * reason, too. The caller frees the result, which may be NULL. */
+static char *cure_of_silence(const struct diagnosis *d, const struct way *way)
 {
+	const struct silence_facts facts = silence_facts_of(d, PEER(d), false);
+	cleanup_free char *of_wire = silence_format_cures(silence_find_causes(&facts));
+	const char *of_host = "check that this host is switched on, and in the pod's VLAN";
+
 	if (has_difference(d, PART_LINK))
 		return NULL;
 	if (way->gateway)
-		return "that address is the gateway of the pod's route. Check that it is switched on, or correct the route in the network or in the program that has added it";
-	if (d->found.other_subnet && !d->found.router_answers.v)
-		return "check the network's subnet, which is not the node's, and that this host is switched on";
-	return "check that this host is switched on, and in the pod's VLAN";
+		of_host =
+			"that address is the gateway of the pod's route. Check that it is switched on, or correct the route in the network or in the program that has added it";
+	else if (d->found.other_subnet && !d->found.router_answers.v)
+		of_host =
+			"check the network's subnet, which is not the node's, and that this host is switched on";
+	return d->found.router_answers.v ? xstrdup(of_host)
+					 : xasprintf("%s. Or %s", of_host, of_wire);
 }
 
 /* what: the packets, as the subject of a sentence. The router has a check of its own. */
 static void check_own_way(const struct diagnosis *d, const struct way *way, const char *what)
 {
 	const bool is_by_router = way->gateway && str_equal(way->gateway, d->found.router);
-	cleanup_free char *by = describe_way(way);
+	cleanup_free char *by = describe_way(way), *cure = cure_of_silence(d, way);
 
 	if (d->found.lacks_uplink.v && !d->found.is_node.v && !d->is_peer_on_node)
 		report_bad(d->report, "route", ADVICE_UPLINK,
@@ -129,7 +137,7 @@ static void check_own_way(const struct diagnosis *d, const struct way *way, cons
 			"%s %s leave %s, but the pod has a static neighbor entry for the next hop. Compare that entry with the next hop's MAC address",
 			what, PEER(d), by);
 	else if (way->next_hop.v == HOP_SILENT && !is_by_router)
-		report_bad(d->report, "route", cure_of_silence(d, way),
+		report_bad(d->report, "route", cure,
 			"the pod has looked for %s by ARP or neighbor discovery, and no host has answered",
 			way->gateway ? way->gateway : PEER(d));
 	else if (way->gateway && !is_by_router && way->next_hop.v != HOP_ANSWERS)

@@ -7,8 +7,6 @@
 
 #define MAX_CAUSES_OF_PART 2 /* further differences have the same cure, and are only listed */
 #define OLDER_MANAGER      "statd or the device's manager is older than statctl"
-#define CHECK_CABLE                                                                            \
-	"check that the node's interface is up, its cable, and its port on the switch"
 
 /* --- the link ----------------------------------------------------------------------------- */
 
@@ -18,6 +16,7 @@ static bool check_link(const struct diagnosis *d)
 	const char *fault = problem_text(d->row, PROBLEM_NO_CARRIER);
 	const char *failure = problem_text(d->row, PROBLEM_FAILED);
 	struct device_report *r = d->report;
+	cleanup_free char *of_cable = silence_format_cures(SILENCE_BIT(SILENCE_CABLE));
 	struct check *bad = NULL;
 
 	if (problem_find(d->row, PROBLEM_NAME_TAKEN))
@@ -42,7 +41,7 @@ static bool check_link(const struct diagnosis *d)
 		bad = report_bad(r, "link", "set it up in the pod, or delete the pod",
 			"a process in the pod has set the interface down");
 	else if (!d->found.has_carrier.v)
-		bad = report_bad(r, "link", CHECK_CABLE, "%s",
+		bad = report_bad(r, "link", of_cable, "%s",
 			fault ? fault : "the interface has no carrier");
 	else if (d->found.is_stp_blocked.v)
 		bad = report_bad(r, "link", ADVICE_STP, STP_BLOCKS);
@@ -75,6 +74,7 @@ static void check_port(const struct diagnosis *d)
 {
 	const struct vf_options *vf = d->row->config ? d->row->config->vf : NULL;
 	const char *fault = port_fault(d);
+	cleanup_free char *of_cable = silence_format_cures(SILENCE_BIT(SILENCE_CABLE));
 
 	if (!fault)
 		report_unchecked(d->report, "link",
@@ -84,7 +84,7 @@ static void check_port(const struct diagnosis *d)
 			"'vf.linkState: enable' keeps the link up, but only for traffic within the adapter, because %s",
 			fault);
 	else
-		report_bad(d->report, "link", CHECK_CABLE, "%s", fault);
+		report_bad(d->report, "link", of_cable, "%s", fault);
 }
 
 /* NULL: the link can ask other hosts. */
@@ -294,9 +294,6 @@ static void check_conflicts(const struct diagnosis *d)
 
 /* --- the router --------------------------------------------------------------------------- */
 
-#define CHECK_VLAN                                                                             \
-	"check the network's vlan and gateway, and that the node's port on the switch carries that VLAN with tags"
-
 /* Whether the pod's own firewall may drop its question for the router, or the answer. */
 static bool may_filter_router(const struct diagnosis *d)
 {
@@ -324,10 +321,12 @@ static struct check *blame_router(const struct diagnosis *d)
 	const int64_t vlan =
 		d->row->config && d->row->config->vlan.v ? d->row->config->vlan.v : of_host;
 	const bool is_dead = is_router_dead(d);
+	const struct silence_facts facts = silence_facts_of(d, f->router, true);
+	cleanup_free char *cures = silence_format_cures(silence_find_causes(&facts));
 	struct device_report *r = d->report;
 
 	if (f->lacks_uplink.v)
-		return report_bad(r, "router", ADVICE_UPLINK,
+		return report_bad(r, "router", cures,
 			LACKS_UPLINK ", so the router %s does not answer", f->router);
 	if (may_filter_router(d) && !is_dead)
 		return report_bad(r, "router",
@@ -341,31 +340,24 @@ static struct check *blame_router(const struct diagnosis *d)
 				: "restore netclaim's nftables first, because their change may be the reason, and run diagnose again",
 			"the router %s does not answer the pod", f->router);
 	if (vlan)
-		return report_bad(r, "router",
-			of_host ? CHECK_VLAN ". " ADVICE_VLAN_BYPASS : CHECK_VLAN,
+		return report_bad(r, "router", cures,
 			"the router %s does not answer in VLAN %" PRId64 "%s", f->router, vlan,
 			f->router_answers_node.v
 				? ", but it answers the node outside of that VLAN"
 				: "");
-	if (f->router_answers_node.v && !d->row->prepared->shares_mac.v)
-		return report_bad(r, "router",
-			"let the node's port use further MAC addresses (vSphere: forged transmits and MAC learning; Hyper-V: MAC address spoofing; OpenStack: allowed address pairs), or give all networks of this parent the type ipvlan and delete their pods",
+	if (f->router_answers_node.v && !facts.shares_mac)
+		return report_bad(r, "router", cures,
 			"the router %s answers the node but not the pod, so a hypervisor or switch probably drops frames with the pod's MAC address",
 			f->router);
 	if (f->router_answers_node.v)
-		return report_bad(r, "router",
-			"assign the pod's address to the node's port in the cloud or on the switch, and check the network's parent",
+		return report_bad(r, "router", cures,
 			"the router %s answers the node but not the pod, so a cloud or switch probably drops packets from the pod's address",
 			f->router);
-	if (f->other_subnet && is_ipv6(f->other_subnet) == is_ipv6(f->router) &&
-		!f->is_bridged.v && !d->row->leased)
-		return report_bad(r, "router",
-			"correct the network's subnet and gateway, and delete the pod. If the pod's subnet is correct, check the router and the network's parent",
+	if (facts.is_outside_subnet)
+		return report_bad(r, "router", cures,
 			"the router %s does not answer, and the pod's address is outside the subnet %s of the parent's LAN",
 			f->router, f->other_subnet);
-	return report_bad(r, "router",
-		"check the network's gateway or the router that its DHCP server names, the router itself, and that the network uses the right adapter of the node (its parent)",
-		"the router %s %s", f->router,
+	return report_bad(r, "router", cures, "the router %s %s", f->router,
 		is_dead ? "answers neither the pod nor the node" : "does not answer");
 }
 
@@ -488,6 +480,10 @@ static void check_problems(const struct diagnosis *d)
 	if (problem_find(d->row, PROBLEM_RESTART_NEEDED))
 		report_bad(d->report, "problem", "create the pod again", "%s",
 			problem_text(d->row, PROBLEM_RESTART_NEEDED));
+	if (problem_find(d->row, PROBLEM_ALTERED))
+		report_bad(d->report, "problem",
+			"follow the message's advice; then undo the change, wait for netclaim's next try, or delete the pod",
+			"%s", problem_text(d->row, PROBLEM_ALTERED));
 	ARRAY_FOR_EACH (const enum problem_kind, kind, kinds, ARRAY_SIZE(kinds))
 		if (problem_find(d->row, *kind))
 			report_bad(d->report, "problem",

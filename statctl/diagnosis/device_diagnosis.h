@@ -6,9 +6,11 @@
  * configuration chooses the words and the cure of a fault, and never makes a check good.
  */
 
+#include "common/record/check.h"
 #include "common/wire/api_query.h"
 #include "statctl/diagnosis/diagnose_peer.h"
 #include "statctl/diagnosis/report.h"
+#include "statctl/diagnosis/silence.h"
 #include "statd/config/title.h"
 
 struct diagnosis {
@@ -42,6 +44,27 @@ static inline bool has_difference(const struct diagnosis *d, enum pod_part part)
 		if (difference->part.v == part)
 			return true;
 	return false;
+}
+
+/* For a host at this address that does not answer the pod's ARP or neighbor discovery. */
+static inline struct silence_facts silence_facts_of(
+	const struct diagnosis *d, const char *address, bool is_router)
+{
+	const struct link_findings *f = &d->found;
+	const bool has_node_asked = is_router && f->router_answers_node.set;
+	const bool is_vlan_of_node = alloc_row_host_vlan(d->row) != 0;
+
+	return (struct silence_facts){.is_router = is_router,
+		.answers_node = has_node_asked && f->router_answers_node.v,
+		.ignores_node = has_node_asked && !f->router_answers_node.v,
+		.is_on_bridge = alloc_row_is_on_bridge(d->row),
+		.is_stp_blocked = f->is_stp_blocked.v,
+		.lacks_uplink = f->lacks_uplink.v,
+		.shares_mac = d->row->prepared->shares_mac.v,
+		.has_vlan = is_vlan_of_node || (d->row->config && d->row->config->vlan.v),
+		.is_vlan_of_node = is_vlan_of_node,
+		.is_outside_subnet = f->other_subnet && !f->is_bridged.v && !d->row->leased &&
+				     is_ipv6(f->other_subnet) == is_ipv6(address)};
 }
 
 /* Whether the connection's packets have to pass this device. */

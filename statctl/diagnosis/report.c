@@ -4,9 +4,6 @@
 #include <stdarg.h>
 #include <string.h>
 
-static const char *const result_names[] = {
-	[CHECK_GOOD] = "good", [CHECK_NOT_MADE] = "not-checked", [CHECK_BAD] = "bad"};
-
 /* --- collecting --------------------------------------------------------------------------- */
 
 __attribute__((format(printf, 3, 0))) static struct check *add_check(
@@ -45,15 +42,18 @@ struct check *report_bad(
 	va_list args;
 
 	va_start(args, format);
-	added = add_check(r, (struct check){name, CHECK_BAD, .cure = cure}, format, args);
+	added = add_check(
+		r, (struct check){name, CHECK_BAD, .cure = xstrdup_opt(cure)}, format, args);
 	va_end(args);
 	return added;
 }
 
 void report_fini(struct device_report *r)
 {
-	LIST_FOR_EACH (struct check, check, &r->checks)
+	LIST_FOR_EACH (struct check, check, &r->checks) {
 		free(check->text);
+		free(check->cure);
+	}
 	free(r->checks.v);
 	strlist_fini(&r->hints);
 }
@@ -64,7 +64,7 @@ static enum check_result worst_of(const struct device_report *reports, size_t n)
 
 	ARRAY_FOR_EACH (const struct device_report, r, reports, n)
 		LIST_FOR_EACH (const struct check, check, &r->checks)
-			worst = MAX(worst, check->result);
+			worst = check_result_worse(worst, check->result);
 	return worst;
 }
 
@@ -75,14 +75,14 @@ static json_t *tree_of_device(const struct device_report *r)
 	json_t *checks = json_array(), *hints = json_array();
 
 	LIST_FOR_EACH (const struct check, c, &r->checks)
-		(void)json_array_append_new(
-			checks, json_pack("{ss ss ss ss* sb}", "check", c->name, "result",
-					result_names[c->result], "message", c->text, "cure",
-					c->cure, "dropsConnection", c->drops_connection));
+		(void)json_array_append_new(checks,
+			json_pack("{ss ss ss ss* sb}", "check", c->name, "result",
+				check_result_names[c->result], "message", c->text, "cure",
+				c->cure, "dropsConnection", c->drops_connection));
 	for (size_t i = 0; i < r->hints.n; i++)
 		(void)json_array_append_new(hints, json_string(r->hints.v[i]));
 	return json_pack("{ss ss* ss so so}", "device", r->device, "interface", r->interface,
-		"result", result_names[worst_of(r, 1)], "checks", checks, "hints", hints);
+		"result", check_result_names[worst_of(r, 1)], "checks", checks, "hints", hints);
 }
 
 static json_t *tree_of(const struct device_report *reports, size_t n, const char *connection)
@@ -91,7 +91,7 @@ static json_t *tree_of(const struct device_report *reports, size_t n, const char
 
 	ARRAY_FOR_EACH (const struct device_report, r, reports, n)
 		(void)json_array_append_new(devices, tree_of_device(r));
-	return json_pack("{ss ss* so}", "result", result_names[worst_of(reports, n)],
+	return json_pack("{ss ss* so}", "result", check_result_names[worst_of(reports, n)],
 		"connection", connection, "devices", devices);
 }
 

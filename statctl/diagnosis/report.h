@@ -5,14 +5,13 @@
 
 #include "common/base/util.h"
 #include "statctl/output/output.h"
-
-enum check_result { CHECK_GOOD, CHECK_NOT_MADE, CHECK_BAD };
+#include "statctl/output/verdict.h"
 
 struct check {
 	const char *name;
 	enum check_result result;
 	char *text;
-	const char *cure;      /* of a bad check; NULL: it follows from another one */
+	char *cure;            /* of a bad check; NULL: it follows from another one */
 	bool drops_connection; /* the connection that was asked about fails for certain */
 };
 
@@ -31,7 +30,7 @@ void report_good(struct device_report *r, const char *name, const char *format, 
 /* The text is the reason. */
 CHECK_FORMAT(3)
 void report_unchecked(struct device_report *r, const char *name, const char *format, ...);
-/* The result lasts until the next check is added. */
+/* Copies the cure. The result lasts until the next check is added. */
 CHECK_FORMAT(4)
 struct check *report_bad(
 	struct device_report *r, const char *name, const char *cure, const char *format, ...);

@@ -5,11 +5,6 @@
 
 #include <jansson.h>
 
-/* The result of a check, in JSON and between statctl's processes. */
-#define RESULT_GOOD        "good"
-#define RESULT_BAD         "bad"
-#define RESULT_NOT_CHECKED "not-checked"
-
 /* Formats an array of names as "a, b, c and 7 more". The caller frees the result. */
 char *format_names(const json_t *names);
 /* Adds a node to the element {"reason": ..., "nodes": [...]} of an array, which it creates if necessary. Returns the element. */

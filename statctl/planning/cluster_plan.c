@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/planning/cluster_plan.h"
 
+#include "common/kube/objects/network_addresses.h"
 #include "common/kube/objects/network_nodes.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
 #include "common/record/packed.h"
-#include "statctl/output/results.h"
+#include "statctl/planning/lost_definitions.h"
 #include "statctl/planning/network_change.h"
-#include "statctl/planning/plan_report.h"
+#include "statctl/planning/network_warnings.h"
+#include "statctl/planning/range_plan.h"
 #include "statctl/planning/requirements.h"
 #include "statctl/relay/own_pods.h"
 #include "statctl/relay/relay.h"
@@ -36,6 +38,8 @@ struct cluster_plan {
 	const struct planned_config *planned;
 	const json_t *values; /* NULL: the file is no values of the chart */
 	struct config_side before, after;
+	const json_t *present; /* the object that the planned one would replace, or NULL */
+	json_t *fallback; /* its last good spec, which is before.spec; NULL unless it is stalled */
 	json_t *replaced; /* node -> the JSON text of the spec of a NodeConfig that the operator has not made, and would replace or delete */
 	struct {
 		struct kept_node *v;
@@ -44,7 +48,9 @@ struct cluster_plan {
 	const char *only_node;
 	struct relay_list lists[N_LISTS];
 	json_t *cilium; /* its ConfigMap, or NULL */
-	json_t *report;
+	struct plan_report *report;
+	struct range_plan ranges;
+	struct lost_definitions definitions;
 	size_t n_done, n_answers;
 	char *failure; /* of the first node that has not answered */
 };
@@ -56,6 +62,8 @@ struct node_job {
 	json_t *by_hand;        /* its spec in `replaced`, or NULL */
 	json_t *before, *after; /* network -> settings */
 	json_t *request;        /* for its agent */
+	bool is_configured;     /* it has a configuration now */
+	bool is_selected;       /* by the planned configuration */
 	struct own_pod pod;
 };
 
@@ -124,6 +132,8 @@ static bool job_init(
 	ret->request = json_pack("{s{ss ss s{ss} so}}", "plan", "apiVersion",
 		CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", object_name(node),
 		"spec", after ? json_incref(after) : json_object());
+	ret->is_configured = before != NULL;
+	ret->is_selected = after != NULL;
 	if (before || after)
 		return true;
 	job_fini(ret);
@@ -142,21 +152,79 @@ static bool loses_pool(const struct cluster_plan *p, const struct node_job *job)
 	return false;
 }
 
+/* The operator applies a ClusterConfig to no node if it selects a node of an older one. */
+static void require_free_node(struct cluster_plan *p, const struct node_job *job)
+{
+	const struct labels *labels = &job->kept->labels;
+
+	if (!selector_matches(&p->after.selector, labels) ||
+		(p->before.spec && selector_matches(&p->before.selector, labels)))
+		return;
+	JSON_FOR_EACH (config, p->lists[LIST_CLUSTER_CONFIGS].items) {
+		cleanup_free char *reason = NULL;
+		struct selector selector;
+		struct err invalid;
+
+		if (selector_init(
+			    &selector, json_at(config, "spec", "nodeSelector"), &invalid) < 0)
+			continue;
+		if (selector_matches(&selector, labels))
+			reason = xasprintf(
+				"the ClusterConfig %.253s selects the same node, so the newer of the two would apply to no node: change a nodeSelector, or delete that ClusterConfig first",
+				object_name(config));
+		if (reason)
+			plan_findings_add(
+				&p->report->requirements, CHECK_BAD, reason, job->pod.node);
+		selector_fini(&selector);
+	}
+}
+
+static void add_node(
+	struct cluster_plan *p, const struct node_job *job, const struct planned_node *node)
+{
+	struct plan_report *report = p->report;
+
+	plan_report_add_node(report, node);
+	range_plan_add_node(&p->ranges, report, node);
+	network_warnings_add(report, node, json_object_get(p->cilium, "data"));
+	if (loses_pool(p, job))
+		plan_findings_add(&report->requirements, CHECK_NOT_MADE,
+			"the operator would replace or delete a NodeConfig that was made by hand; copy the pools that you still need to the value nodeConfig",
+			node->name);
+	if (job->is_configured && node->plan && node->plan->is_complete.v &&
+		!node->plan->has_statd.v)
+		plan_findings_add(&report->findings, CHECK_NOT_MADE,
+			"statd does not answer, so the node's running pods are unknown",
+			node->name);
+	require_free_node(p, job);
+	require_of_node(&report->requirements, job->node, node->plan);
+}
+
 static void add_job(struct cluster_plan *p, const struct node_job *job)
 {
-	const json_t *cilium = json_object_get(p->cilium, "data");
+	struct planned_node node = {.name = job->pod.node,
+		.before = job->before,
+		.after = job->after,
+		.failure = job->pod.failure};
+	struct node_config config;
+	struct node_plan plan = {0};
+	struct err err;
 
-	p->n_answers += job->pod.answer != NULL;
-	if (job->pod.failure && !p->failure)
-		p->failure = xasprintf("on %s: %s", job->pod.node, job->pod.failure);
-	plan_report_add_node(p->report, &(struct planned_node){job->pod.node, job->before,
-						job->after, job->pod.answer, job->pod.failure});
-	if (loses_pool(p, job))
-		plan_report_add_requirement(p->report, RESULT_NOT_CHECKED,
-			"the operator would replace or delete a NodeConfig that was made by hand; copy the pools that you still need to the value nodeConfig",
-			job->pod.node);
-	require_of_node(p->report, job->node, job->pod.answer);
-	warn_of_cilium(p->report, job->pod.node, job->after, job->pod.answer, cilium);
+	if (config_decode(json_object_get(job->request, "plan"), NULL, NULL, &config, &err) ==
+		0)
+		node.config = &config;
+	if (!node.failure && node_plan_decode(job->pod.answer, &plan, &err) < 0)
+		node.failure = err.message;
+	if (!node.failure) {
+		lost_definitions_apply(&p->definitions, &plan);
+		node.plan = &plan;
+		p->n_answers++;
+	} else if (!p->failure) {
+		p->failure = xasprintf("on %s: %s", node.name, node.failure);
+	}
+	add_node(p, job, &node);
+	node_plan_fini(&plan);
+	config_fini(&config);
 }
 
 static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
@@ -189,9 +257,11 @@ static void run_jobs(struct cluster_plan *p, struct node_job *jobs, size_t n)
 	}
 }
 
-static void plan_nodes(struct cluster_plan *p)
+/* Returns whether the planned configuration selects any node. */
+static bool plan_nodes(struct cluster_plan *p)
 {
 	struct node_job jobs[MAX_OWN_PODS];
+	bool selects_node = false;
 	size_t n = 0;
 
 	for (size_t i = 0; i < p->nodes.n; i++) {
@@ -200,6 +270,7 @@ static void plan_nodes(struct cluster_plan *p)
 		if (!job_init(p, &p->nodes.v[i], &jobs[n]))
 			continue;
 		node = jobs[n].node;
+		selects_node |= jobs[n].is_selected;
 		if (!node_fits_image(node, p->values)) {
 			const json_t *info = json_at(node, "status", "nodeInfo");
 			cleanup_free char *reason = xasprintf(
@@ -207,8 +278,8 @@ static void plan_nodes(struct cluster_plan *p)
 				text_at(info, "operatingSystem"),
 				text_at(info, "architecture"));
 
-			plan_report_add_requirement(
-				p->report, RESULT_NOT_CHECKED, reason, object_name(node));
+			plan_findings_add(&p->report->requirements, CHECK_NOT_MADE, reason,
+				object_name(node));
 			job_fini(&jobs[n]);
 		} else if (++n == MAX_OWN_PODS) {
 			run_jobs(p, jobs, n);
@@ -217,6 +288,25 @@ static void plan_nodes(struct cluster_plan *p)
 		}
 	}
 	run_jobs(p, jobs, n);
+	return selects_node;
+}
+
+/* With --node, other nodes may have what this one is not selected for. Without it, plan_subject_result() judges the networks. */
+static void judge_unselected(struct cluster_plan *p, bool selects_node)
+{
+	static const char other_nodes[] = "it does not select this node: plan without --node";
+
+	if (!selects_node && json_array_size(json_object_get(p->after.spec, "pools")) > 0)
+		plan_findings_add(&p->report->findings,
+			p->only_node ? CHECK_NOT_MADE : CHECK_BAD,
+			p->only_node
+				? other_nodes
+				: "it selects no node: compare its nodeSelector, or the name of a NodeConfig, with 'kubectl get nodes --show-labels'",
+			NULL);
+	LIST_FOR_EACH (struct plan_subject, subject, &p->report->subjects)
+		if (p->only_node && subject->stays && subject->n_selected == 0)
+			plan_findings_add(
+				&subject->findings, CHECK_NOT_MADE, other_nodes, NULL);
 }
 
 /* --- the two configurations --------------------------------------------------------------- */
@@ -237,14 +327,17 @@ static int choose_sides(struct cluster_plan *p, bool is_of_one_node, struct err 
 		p->values ? CONFIG_OF_CHART : object_name(object));
 	json_auto_t *of_values =
 		json_pack("{sO*}", "matchLabels", json_object_get(p->values, "nodeSelector"));
+	const json_t *spec = is_of_one_node ? json_object_get(present, "spec")
+					    : json_at(present, "spec", "spec");
 
+	p->present = present;
+	p->fallback = status_open_fallback(json_object_get(present, "status"));
+	p->before.spec = p->fallback ? p->fallback : spec;
 	p->after.spec = json_object_get(p->planned->of_node, "spec");
 	if (is_of_one_node) {
-		p->before.spec = json_object_get(present, "spec");
 		p->before.only_node = p->after.only_node = object_name(object);
 		return 0;
 	}
-	p->before.spec = json_at(present, "spec", "spec");
 	(void)selector_init(&p->before.selector, json_at(present, "spec", "nodeSelector"), err);
 	if (selector_init(&p->after.selector,
 		    p->values ? of_values : json_at(object, "spec", "nodeSelector"), err) < 0)
@@ -262,10 +355,25 @@ static bool runs_operator(const json_t *values)
 
 static void note_if_replaced(void *replaced, const json_t *config)
 {
-	cleanup_free char *spec = json_dumps(json_object_get(config, "spec"), JSON_COMPACT);
+	json_auto_t *fallback = status_open_fallback(json_object_get(config, "status"));
+	cleanup_free char *spec =
+		json_dumps(fallback ? fallback : json_object_get(config, "spec"), JSON_COMPACT);
 
 	if (spec && !is_written_by_operator(config))
 		(void)json_object_set_new(replaced, object_name(config), json_string(spec));
+}
+
+static void keep_addresses(struct range_plan *ranges, const json_t *node)
+{
+	struct ip_span span;
+
+	JSON_FOR_EACH (address, json_at(node, "status", "addresses"))
+		if (ip_parse(text_at(address, "address"), &span.first))
+			ip_set_append(&ranges->hosts, (struct ip_span){span.first, span.first});
+	JSON_FOR_EACH (subnet, json_at(node, "spec", "podCIDRs"))
+		if (json_is_string(subnet) &&
+			ip_span_of_subnet(json_string_value(subnet), &span))
+			ip_set_append(&ranges->pod_cidrs, span);
 }
 
 static void keep_node(void *ctx, const json_t *node)
@@ -275,6 +383,7 @@ static void keep_node(void *ctx, const json_t *node)
 
 	if (p->only_node && !str_equal(object_name(node), p->only_node))
 		return;
+	keep_addresses(&p->ranges, node);
 	kept.object = packed_take(json_pack("{s{ss} s{sO*}}", "metadata", "name",
 		object_name(node), "status", "nodeInfo", json_at(node, "status", "nodeInfo")));
 	labels_init(&kept.labels, json_at(node, "metadata", "labels"));
@@ -314,10 +423,15 @@ static json_t *list_present_networks(const struct cluster_plan *p)
 JSON_MASK(planned_manager_mask, {"manager", NULL});
 JSON_MASK(planned_metadata_mask, {"name", NULL}, {"labels", NULL});
 JSON_MASK(config_metadata_mask, {"name", NULL}, {"managedFields", &planned_manager_mask});
-JSON_MASK(planned_status_mask, {"conditions", NULL}, {"nodeInfo", NULL});
-JSON_MASK(planned_node_mask, {"metadata", &planned_metadata_mask},
+JSON_MASK(planned_status_mask, {"conditions", NULL}, {"nodeInfo", NULL}, {"addresses", NULL});
+JSON_MASK(planned_spec_mask, {"podCIDRs", NULL});
+JSON_MASK(planned_node_mask, {"metadata", &planned_metadata_mask}, {"spec", &planned_spec_mask},
 	{"status", &planned_status_mask});
-JSON_MASK(planned_config_mask, {"metadata", &config_metadata_mask}, {"spec", NULL});
+JSON_MASK(config_condition_mask, {"type", NULL}, {"status", NULL}, {"message", NULL},
+	{STATUS_LAST_GOOD, NULL});
+JSON_MASK(config_status_mask, {"conditions", &config_condition_mask}, {STATUS_LAST_GOOD, NULL});
+JSON_MASK(planned_config_mask, {"metadata", &config_metadata_mask}, {"spec", NULL},
+	{"status", &config_status_mask});
 JSON_MASK(cilium_data_mask, {"vlan-bpf-bypass", NULL});
 JSON_MASK(cilium_metadata_mask, {"namespace", NULL});
 JSON_MASK(cilium_mask, {"metadata", &cilium_metadata_mask}, {"data", &cilium_data_mask});
@@ -347,8 +461,73 @@ static char *path_of_named(const char *list, const char *name)
 		       : xstrdup(list);
 }
 
-json_t *cluster_plan_make(
-	const struct planned_config *planned, const char *only_node, struct err *err)
+static void read_users_of_definitions(struct cluster_plan *p, const json_t *present)
+{
+	const json_t *of_chart = json_object_get(p->values, "multusAnnotation");
+	struct lost_definitions *lost = &p->definitions;
+	struct relay_list pods = {.path = "/api/v1/pods?fieldSelector=status.phase=Running",
+		.mask = lost_definitions_pod_mask,
+		.each = lost_definitions_add_pod,
+		.ctx = lost};
+
+	lost->before = present;
+	if (!p->values || json_is_true(json_object_get(of_chart, "enabled")))
+		lost->after = json_object_get(p->after.spec, "networks");
+	lost->is_beside_multus = json_is_true(json_object_get(of_chart, "besideMultus"));
+	if (!lost_definitions_exist(lost))
+		return;
+	relay_read_lists(&pods, 1);
+	lost->is_unread = pods.err.kind != ERR_NONE;
+	relay_lists_fini(&pods, 1);
+}
+
+/* Whether pods on any node may need other addresses. */
+static bool takes_addresses_away(const struct cluster_plan *p)
+{
+	cleanup_ip_set struct ip_set before = address_ranges_of_spec(p->before.spec),
+				     after = address_ranges_of_spec(p->after.spec);
+
+	ip_set_remove(&before, &after);
+	return before.n > 0;
+}
+
+/* The cause may be one that only packets show, and the planned configuration may still have it. */
+static void note_if_stalled(const struct cluster_plan *p)
+{
+	const char *why = status_why_stalled(json_object_get(p->present, "status"));
+	cleanup_free char *reason =
+		why ? xasprintf(
+			      "whether this change solves the problem of the present configuration: %s",
+			      why)
+		    : NULL;
+
+	if (p->fallback)
+		plan_findings_add(&p->report->findings, CHECK_GOOD,
+			"the present configuration has a problem, so this plan shows the changes from the last good one",
+			NULL);
+	if (reason)
+		plan_findings_add(&p->report->findings, CHECK_NOT_MADE, reason, NULL);
+}
+
+static void plan_cluster(struct cluster_plan *p, const json_t *version)
+{
+	json_auto_t *present = list_present_networks(p);
+
+	plan_report_init(p->report, present, json_object_get(p->after.spec, "networks"));
+	note_if_stalled(p);
+	require_of_server(&p->report->requirements, version, p->values);
+	read_users_of_definitions(p, present);
+	judge_unselected(p, plan_nodes(p));
+	range_plan_judge(&p->ranges, p->report);
+	if (p->only_node && p->ranges.is_divided && takes_addresses_away(p))
+		plan_findings_add(&p->report->findings, CHECK_NOT_MADE,
+			"the ranges lose addresses, and the pods of the other nodes were not counted: plan without --node",
+			NULL);
+	lost_definitions_fini(&p->definitions);
+}
+
+int cluster_plan_make(const struct planned_config *planned, const char *only_node,
+	struct plan_report *ret, struct err *err)
 {
 	const bool is_of_one_node = str_equal(text_at(planned->object, "kind"), CONFIG_KIND);
 	cleanup_free char *node_config = path_of_named(
@@ -357,6 +536,8 @@ json_t *cluster_plan_make(
 	json_auto_t *replaced = json_object();
 	struct cluster_plan p = {
 		.planned = planned,
+		.report = ret,
+		.ranges.is_divided = !is_of_one_node,
 		.replaced = replaced,
 		.only_node = only_node,
 		.values = *text_at(planned->object, "kind") ? NULL : planned->object,
@@ -379,7 +560,8 @@ json_t *cluster_plan_make(
 						.ctx = &p},
 			},
 	};
-	json_auto_t *version = NULL, *present = NULL;
+	json_auto_t *version = NULL;
+	int rc = -1;
 
 	if (runs_operator(p.values))
 		p.lists[LIST_NODE_CONFIG] = (struct relay_list){.path = node_config,
@@ -390,25 +572,23 @@ json_t *cluster_plan_make(
 	version = relay_receive_json(NULL, err);
 	if (version && read_cluster(&p, err) == 0 &&
 		choose_sides(&p, is_of_one_node, err) == 0) {
-		present = list_present_networks(&p);
-		p.report = plan_report_new(present, json_object_get(p.after.spec, "networks"));
-		require_of_server(p.report, version, p.values);
-		plan_nodes(&p);
+		plan_cluster(&p, version);
+		rc = 0;
 	}
-	if (p.failure && p.n_answers == 0) {
-		(void)err_set(
+	if (p.failure && p.n_answers == 0)
+		rc = err_set(
 			err, ERR_UNAVAILABLE, "no node could make the plan; %s", p.failure);
-		json_decref(take_ptr(p.report));
-	}
+	range_plan_fini(&p.ranges);
 	LIST_FOR_EACH (struct kept_node, node, &p.nodes) {
 		free(node->object);
 		labels_fini(&node->labels);
 	}
 	free(p.nodes.v);
 	json_decref(p.cilium);
+	json_decref(p.fallback);
 	free(p.failure);
 	selector_fini(&p.before.selector);
 	selector_fini(&p.after.selector);
 	relay_lists_fini(p.lists, N_LISTS);
-	return p.report;
+	return rc;
 }

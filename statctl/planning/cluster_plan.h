@@ -3,9 +3,7 @@
 
 /* Plans a configuration for the nodes of a cluster, with a short-lived pod on each (statctl/relay/own_pods.h). */
 
-#include <jansson.h>
-
-#include "common/base/err.h"
+#include "statctl/planning/plan_report.h"
 
 /* The configuration of a file. */
 struct planned_config {
@@ -13,6 +11,6 @@ struct planned_config {
 	json_t *of_node; /* the same as a NodeConfig, whose networks may still have selectors */
 };
 
-/* only_node may be NULL. Returns a plan_report.h, or NULL after a failure. */
-json_t *cluster_plan_make(
-	const struct planned_config *planned, const char *only_node, struct err *err);
+/* only_node may be NULL. *ret must be zeroed; call plan_report_fini() also after a failure. */
+int cluster_plan_make(const struct planned_config *planned, const char *only_node,
+	struct plan_report *ret, struct err *err);

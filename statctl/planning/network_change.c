@@ -6,13 +6,13 @@
 #include "statd/claims/parameters.h"
 #include "statd/config/networks.h"
 
-/* Running pods keep the old value of every field that is in neither list. docs/running-pods.md has the rules. */
+/* What a change means for running pods. Whether they would start again is planned on the node. docs/running-pods.md has the rules. */
 static const char *const live_fields[] = {"routes", "gateway", "gateways", "discovery", "mtu",
 	"ingress", "egress", "antiSpoofing", "macSpoofCheck", "hostAccess",
 	"routerAdvertisements", "advertisedRoutes", "addressSpace"};
-static const char *const fields_without_effect[] = {"count", "shared", "definitions", "limits",
-	"attributes", "conflictDetection", "addressesPerNode", "nodeLocal", "range", "exclude",
-	"replacesResource", "reconcilerDisabled", "vfPool"};
+static const char *const kept_fields[] = {"type", "parent", "vlan", "mode", "subnet", "address",
+	"ranges", "dhcp", "dhcpHostName", "dhcpClientID", "ipam", "addressPool", "parameters",
+	"resourceName", "memlockLimit", "dnsServers"};
 
 static void add_field(struct network_change *to, const char *field, struct strlist *effect)
 {
@@ -80,10 +80,9 @@ void network_change_find(const json_t *before, const json_t *after, struct netwo
 			continue;
 		add_field(ret, field,
 			str_is_one_of(field, live_fields, ARRAY_SIZE(live_fields)) ? &ret->live
-			: str_is_one_of(field, fields_without_effect,
-				  ARRAY_SIZE(fields_without_effect))
-				? NULL
-				: &ret->kept);
+			: str_is_one_of(field, kept_fields, ARRAY_SIZE(kept_fields))
+				? &ret->kept
+				: NULL);
 	}
 }
 

@@ -2,291 +2,305 @@
 #include "statctl/planning/plan_report.h"
 
 #include "common/record/json_member.h"
-#include "statctl/output/results.h"
 #include "statctl/planning/network_change.h"
 
-/* --- collecting --------------------------------------------------------------------------- */
+/* --- findings ----------------------------------------------------------------------------- */
 
-static json_t *find_network(const json_t *report, const char *name)
+void plan_findings_add(struct plan_findings *to, enum check_result result, const char *reason,
+	const char *name)
 {
-	return (json_t *)(uintptr_t)json_find_by(
-		json_object_get(report, "networks"), "name", name);
+	cleanup_free char *text = xstrdup(reason ? reason : "the node has given no reason");
+	struct plan_finding *found;
+
+	str_sanitize(text);
+	found = LIST_FIND(to, reason, text);
+	if (!found) {
+		LIST_ADD(to, (struct plan_finding){.reason = take_ptr(text), .result = result});
+		found = &to->v[to->n - 1];
+	}
+	found->result = check_result_worse(found->result, result);
+	/* the findings of one node follow each other */
+	if (name &&
+		(found->names.n == 0 || !str_equal(found->names.v[found->names.n - 1], name)))
+		strlist_add(&found->names, name);
 }
 
-static void add_network(json_t *report, const char *name, const char *change)
+static void findings_fini(struct plan_findings *findings)
 {
-	if (!find_network(report, name))
-		(void)json_array_append_new(json_object_get(report, "networks"),
-			json_pack("{ss ss s[] s{si s[] s[] s[] s[]} s{s[] s[] s[]} s[] s[]}",
-				"name", name, "change", change, "fields", "nodes", "selected",
-				0, "offering", "losing", "notOffering", "notChecked", "pods",
-				"changing", "keepingOldSettings", "notStartingAgain",
-				"keptFields", "warnings"));
+	LIST_FOR_EACH (struct plan_finding, each, findings) {
+		free(each->reason);
+		strlist_fini(&each->names);
+	}
+	free(findings->v);
 }
 
-json_t *plan_report_new(const json_t *before, const json_t *after)
+struct plan_findings *plan_findings_of(struct plan_report *report, const char *subject)
 {
-	json_t *report =
-		json_pack("{ss s[] s[]}", "result", RESULT_GOOD, "networks", "requirements");
+	struct plan_subject *found =
+		subject ? LIST_FIND(&report->subjects, name, subject) : NULL;
 
+	return found ? &found->findings : &report->findings;
+}
+
+/* --- subjects ----------------------------------------------------------------------------- */
+
+static struct plan_subject *subject_named(struct plan_report *report, const char *name)
+{
+	struct plan_subject *found = LIST_FIND(&report->subjects, name, name);
+
+	if (found)
+		return found;
+	LIST_ADD(&report->subjects, (struct plan_subject){.name = xstrdup(name)});
+	return &report->subjects.v[report->subjects.n - 1];
+}
+
+void plan_report_init(struct plan_report *report, const json_t *before, const json_t *after)
+{
+	*report = (struct plan_report){0};
 	JSON_FOR_EACH (entry, after)
-		add_network(report, text_at(entry, "name"),
-			json_find_by(before, "name", text_at(entry, "name")) ? "unchanged"
-									     : "new");
+		subject_named(report, text_at(entry, "name"))->stays = true;
 	JSON_FOR_EACH (entry, before)
-		add_network(report, text_at(entry, "name"), "removed");
-	return report;
+		subject_named(report, text_at(entry, "name"))->existed = true;
+	LIST_FOR_EACH (struct plan_subject, subject, &report->subjects)
+		subject->is_network = true;
 }
 
-static void add_texts(json_t *to, const struct strlist *texts)
+void plan_report_fini(struct plan_report *report)
 {
-	for (size_t i = 0; i < texts->n; i++) {
-		bool is_known = false;
+	LIST_FOR_EACH (struct plan_subject, s, &report->subjects) {
+		free(s->name);
+		strlist_fini(&s->fields);
+		strlist_fini(&s->kept_fields);
+		strlist_fini(&s->offering);
+		strlist_fini(&s->losing);
+		findings_fini(&s->not_offering);
+		findings_fini(&s->findings);
+		strlist_fini(&s->changing);
+		strlist_fini(&s->keeping);
+		strlist_fini(&s->stopping);
+		findings_fini(&s->why_stopping);
+	}
+	free(report->subjects.v);
+	findings_fini(&report->requirements);
+	findings_fini(&report->findings);
+	*report = (struct plan_report){0};
+}
 
-		JSON_FOR_EACH (known, to)
-			is_known |= str_equal(json_string_value(known), texts->v[i]);
-		if (!is_known)
-			(void)json_array_append_new(to, json_string(texts->v[i]));
+void plan_report_stop_pod(
+	struct plan_report *report, const char *subject, const char *pod, const char *reason)
+{
+	struct plan_subject *s = subject_named(report, subject);
+
+	if (strlist_has(&s->stopping, pod))
+		return;
+	strlist_remove(&s->changing, pod);
+	strlist_remove(&s->keeping, pod);
+	strlist_add(&s->stopping, pod);
+	plan_findings_add(&s->why_stopping, CHECK_BAD, reason, pod);
+}
+
+/* --- one node ----------------------------------------------------------------------------- */
+
+/* A subject on one node. */
+struct node_subject {
+	struct plan_subject *subject;
+	const struct planned_node *node;
+	const struct planned_pool *pool; /* NULL: the node has said nothing about it */
+	bool is_planned;
+	struct network_change change;
+};
+
+static const char *reason_of(const struct check_verdict *verdict)
+{
+	return verdict ? verdict->reason : NULL;
+}
+
+static void add_unchecked(
+	struct plan_findings *to, const struct unchecked_fields *fields, const char *node)
+{
+	LIST_FOR_EACH (const struct unchecked_field, each, fields) {
+		cleanup_free char *text = xasprintf("%s: %s", each->field, each->reason);
+
+		plan_findings_add(to, CHECK_NOT_MADE, text, node);
 	}
 }
 
-static void add_verdict(json_t *nodes, const struct planned_node *node, const char *name)
+static void add_offer(const struct node_subject *n)
 {
-	const json_t *verdict = json_at(node->plan, "networks", name);
-	const char *result = text_at(verdict, "result");
+	const struct check_verdict *verdict = n->pool ? n->pool->verdict : NULL;
+	const enum check_result result = planned_result(verdict);
+	struct plan_subject *s = n->subject;
+	const char *node = n->node->name;
 
-	(void)json_object_set_new(nodes, "selected",
-		json_integer(json_integer_value(json_object_get(nodes, "selected")) + 1));
-	if (str_equal(result, RESULT_GOOD))
-		(void)json_array_append_new(
-			json_object_get(nodes, "offering"), json_string(node->name));
+	s->n_selected++;
+	if (result == CHECK_GOOD)
+		strlist_add(&s->offering, node);
 	else
-		(void)group_by_reason(
-			json_object_get(nodes,
-				str_equal(result, RESULT_BAD) ? "notOffering" : "notChecked"),
-			node->failure ? node->failure : text_at(verdict, "reason"), node->name);
-	if (str_equal(result, RESULT_BAD) &&
-		json_is_true(
-			json_object_get(json_at(node->plan, "present", name), "isOffered")))
-		(void)json_array_append_new(
-			json_object_get(nodes, "losing"), json_string(node->name));
+		plan_findings_add(result == CHECK_BAD ? &s->not_offering : &s->findings, result,
+			n->node->failure ? n->node->failure : reason_of(verdict), node);
+	if (!n->pool)
+		return;
+	if (result == CHECK_BAD && n->pool->is_offered.v)
+		strlist_add(&s->losing, node);
+	if (result != CHECK_BAD)
+		add_unchecked(&s->findings, &n->pool->unchecked, node);
+	for (size_t i = 0; i < n->pool->warnings.n; i++)
+		plan_findings_add(&s->findings, CHECK_GOOD, n->pool->warnings.v[i], node);
 }
 
-static void add_pods(json_t *pods, const struct planned_node *node, const char *name,
-	const struct network_change *change)
+/* These fields concern only the pods whose address they no longer allow. Adds those that have changed to the kept fields. */
+static bool keeps_old_address(const struct node_subject *n, const struct planned_pod *pod)
 {
-	const json_t *after = json_object_get(node->after, name);
-	const bool is_offered =
-		after && !str_equal(text_at(json_at(node->plan, "networks", name), "result"),
-				 RESULT_BAD);
+	static const char *const fields[] = {"range", "exclude"};
+	bool keeps = false;
 
-	JSON_FOR_EACH (pod, json_at(node->plan, "pods", name)) {
-		const char *full_name = json_is_string(pod) ? json_string_value(pod) : "";
-		cleanup_free char *namespace = xmemdup0(full_name, strcspn(full_name, "/"));
+	for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
+		if (pod->new_addresses.n + pod->due_addresses.n > 0 &&
+			strlist_has(&n->change.all, fields[i])) {
+			strlist_add_once(&n->subject->kept_fields, fields[i]);
+			keeps = true;
+		}
+	return keeps;
+}
 
-		if (!is_offered || !network_allows_namespace(after, namespace))
-			(void)json_array_append_new(json_object_get(pods, "notStartingAgain"),
-				json_string(full_name));
-		if (is_offered && change->live.n > 0)
-			(void)json_array_append_new(
-				json_object_get(pods, "changing"), json_string(full_name));
-		if (is_offered && change->kept.n > 0)
-			(void)json_array_append_new(json_object_get(pods, "keepingOldSettings"),
-				json_string(full_name));
+static void add_pod(const struct node_subject *n, const struct planned_pod *pod)
+{
+	const struct check_verdict *of_pool = n->pool ? n->pool->verdict : NULL;
+	cleanup_free char *name = xasprintf("%s/%s", pod->namespace, pod->name);
+	const enum check_result result = planned_result(pod->verdict);
+	const bool lacks_offer = !n->is_planned || planned_result(of_pool) == CHECK_BAD;
+	struct plan_subject *s = n->subject;
+
+	if (pod->harm)
+		plan_findings_add(&s->findings, CHECK_BAD, pod->harm, n->node->name);
+	/* release 0.6.0 plans no pod, but none starts without its network */
+	if (result == CHECK_BAD || (lacks_offer && !n->node->plan->is_complete.v)) {
+		strlist_add(&s->stopping, name);
+		if (n->is_planned && result == CHECK_BAD &&
+			!str_equal(reason_of(pod->verdict), reason_of(of_pool)))
+			plan_findings_add(
+				&s->why_stopping, CHECK_BAD, reason_of(pod->verdict), name);
+		return;
 	}
+	if (result == CHECK_NOT_MADE)
+		plan_findings_add(&s->findings, result, reason_of(pod->verdict), n->node->name);
+	if (n->change.live.n > 0)
+		strlist_add(&s->changing, name);
+	if (n->change.kept.n > 0 || keeps_old_address(n, pod))
+		strlist_add(&s->keeping, name);
 }
 
-void plan_report_add_node(json_t *report, const struct planned_node *node)
+static void add_each_once(struct strlist *to, const struct strlist *texts)
 {
-	JSON_FOR_EACH (each, json_object_get(report, "networks")) {
-		const char *name = text_at(each, "name");
-		const json_t *before = json_object_get(node->before, name),
-			     *after = json_object_get(node->after, name);
-		const bool existed = !str_equal(text_at(each, "change"), "new"),
-			   stays = !str_equal(text_at(each, "change"), "removed");
-		struct network_change change = {0};
+	for (size_t i = 0; i < texts->n; i++)
+		strlist_add_once(to, texts->v[i]);
+}
 
-		if (before && after)
-			network_change_find(before, after, &change);
-		else if ((before || after) && existed && stays)
-			strlist_add(&change.all, "nodeSelector");
-		if (change.all.n > 0)
-			(void)json_object_set_new(
-				(json_t *)(uintptr_t)each, "change", json_string("changed"));
-		add_texts(json_object_get(each, "fields"), &change.all);
-		add_texts(json_object_get(each, "keptFields"), &change.kept);
-		if (after)
-			add_verdict(json_object_get(each, "nodes"), node, name);
-		else if (before && node->failure)
-			(void)group_by_reason(json_at(each, "nodes", "notChecked"),
-				node->failure, node->name);
-		if (before || after)
-			add_pods(json_object_get(each, "pods"), node, name, &change);
-		network_change_fini(&change);
+/* Returns whether the node has the subject, before or after the change. */
+static bool add_subject_of_node(struct plan_subject *s, const struct planned_node *node)
+{
+	const json_t *before = json_object_get(node->before, s->name),
+		     *after = json_object_get(node->after, s->name);
+	struct node_subject n = {.subject = s,
+		.node = node,
+		.pool = node->plan ? LIST_FIND(&node->plan->pools, name, s->name) : NULL,
+		.is_planned = after ||
+			      (node->config && pool_find(&node->config->spec.pools, s->name))};
+
+	if (before && after)
+		network_change_find(before, after, &n.change);
+	else if (before && n.is_planned)
+		strlist_add(&n.change.all, "pools");
+	else if ((before || after) && s->existed && s->stays)
+		strlist_add(&n.change.all, "nodeSelector");
+	else if (n.pool)
+		strlist_add_all(&n.change.all, &n.pool->changed);
+	add_each_once(&s->fields, &n.change.all);
+	add_each_once(&s->kept_fields, &n.change.kept);
+	if (n.is_planned)
+		add_offer(&n);
+	else if (before && node->failure)
+		plan_findings_add(&s->findings, CHECK_NOT_MADE, node->failure, node->name);
+	if (node->plan)
+		LIST_FOR_EACH (const struct planned_pod, pod, &node->plan->pods)
+			if (str_equal(pod->pool, s->name))
+				add_pod(&n, pod);
+	network_change_fini(&n.change);
+	return before || n.is_planned;
+}
+
+/* Only the nodes know their pools of the long form, and the networks that another configuration gave them. */
+static void add_pools(struct plan_report *report, const struct planned_node *node)
+{
+	if (node->config)
+		LIST_FOR_EACH (const struct pool, pool, &node->config->spec.pools.pools)
+			subject_named(report, pool->name)->stays = true;
+	if (!node->plan || !node->plan->is_complete.v)
+		return;
+	LIST_FOR_EACH (const struct planned_pool, pool, &node->plan->pools) {
+		struct plan_subject *s = subject_named(report, pool->name);
+
+		s->is_network |= pool->is_network.v;
+		s->existed |= pool->is_present.v && !(s->is_network && s->stays);
 	}
+	LIST_FOR_EACH (const struct planned_pod, pod, &node->plan->pods)
+		(void)subject_named(report, pod->pool);
 }
 
-void plan_report_add_requirement(
-	json_t *report, const char *result, const char *reason, const char *node)
+void plan_report_add_node(struct plan_report *report, const struct planned_node *node)
 {
-	json_t *group = group_by_reason(json_object_get(report, "requirements"), reason, node);
+	bool has_subject = false;
 
-	(void)json_object_set_new(group, "result", json_string(result));
-	if (!*node)
-		(void)json_array_clear(json_object_get(group, "nodes"));
-}
-
-void plan_report_warn(
-	json_t *report, const char *network, const char *warning, const char *node)
-{
-	(void)group_by_reason(
-		json_object_get(find_network(report, network), "warnings"), warning, node);
+	add_pools(report, node);
+	LIST_FOR_EACH (struct plan_subject, subject, &report->subjects)
+		has_subject |= add_subject_of_node(subject, node);
+	if (!node->plan && !has_subject)
+		plan_findings_add(&report->findings, CHECK_NOT_MADE, node->failure, node->name);
+	if (!node->plan)
+		return;
+	add_unchecked(&report->findings, &node->plan->unchecked, node->name);
+	if (!node->plan->is_complete.v)
+		plan_findings_add(&report->findings, CHECK_NOT_MADE,
+			"the node's statctl is too old to plan pools of the long form: name a newer image with --image",
+			node->name);
 }
 
 /* --- the result --------------------------------------------------------------------------- */
 
-static size_t count_at(const json_t *network, const char *outer, const char *inner)
+const char *plan_subject_change(const struct plan_subject *s)
 {
-	return json_array_size(json_at(network, outer, inner));
+	if (!s->stays)
+		return "removed";
+	if (!s->existed)
+		return "new";
+	return s->fields.n > 0 ? "changed" : "unchanged";
 }
 
-/* A network that only some nodes lack is no problem, as in a rollout. */
-static const char *result_of_network(const json_t *network)
+enum check_result plan_findings_result(const struct plan_findings *findings)
 {
-	const bool is_unsure = count_at(network, "nodes", "notChecked") > 0;
+	enum check_result result = CHECK_GOOD;
 
-	if (count_at(network, "nodes", "losing") > 0 ||
-		(count_at(network, "pods", "notStartingAgain") > 0 &&
-			!str_equal(text_at(network, "change"), "unchanged")))
-		return RESULT_BAD;
-	if (!str_equal(text_at(network, "change"), "removed") &&
-		count_at(network, "nodes", "offering") == 0 && !is_unsure)
-		return RESULT_BAD;
-	return is_unsure ? RESULT_NOT_CHECKED : RESULT_GOOD;
-}
-
-static const char *worse_of(const char *a, const char *b)
-{
-	return str_equal(a, RESULT_BAD) || str_equal(b, RESULT_GOOD) ? a : b;
-}
-
-static const char *settle_results(json_t *report)
-{
-	const char *result = RESULT_GOOD;
-
-	JSON_FOR_EACH (network, json_object_get(report, "networks")) {
-		(void)json_object_set_new((json_t *)(uintptr_t)network, "result",
-			json_string(result_of_network(network)));
-		result = worse_of(result, result_of_network(network));
-	}
-	JSON_FOR_EACH (requirement, json_object_get(report, "requirements"))
-		result = worse_of(result, str_equal(text_at(requirement, "result"), RESULT_BAD)
-						  ? RESULT_BAD
-						  : RESULT_NOT_CHECKED);
-	(void)json_object_set_new(report, "result", json_string(result));
+	LIST_FOR_EACH (const struct plan_finding, each, findings)
+		result = check_result_worse(result, each->result);
 	return result;
 }
 
-/* --- printing ----------------------------------------------------------------------------- */
-
-static void print_groups(
-	const json_t *groups, enum tint tint, const char *before, const char *after)
+/* A network that only some nodes lack is no problem, as in a rollout. */
+enum check_result plan_subject_result(const struct plan_subject *s)
 {
-	JSON_FOR_EACH (group, groups) {
-		cleanup_free char *nodes = format_names(json_object_get(group, "nodes"));
+	const enum check_result result = plan_findings_result(&s->findings);
 
-		output_line(
-			tint, "  %s%s%s: %s", before, nodes, after, text_at(group, "reason"));
-	}
+	if (s->losing.n > 0 || s->stopping.n > 0)
+		return CHECK_BAD;
+	return s->stays && s->offering.n == 0 && result == CHECK_GOOD ? CHECK_BAD : result;
 }
 
-static void print_pods(
-	const json_t *network, const char *list, enum tint tint, const char *what)
+enum check_result plan_report_result(const struct plan_report *report)
 {
-	const size_t n = count_at(network, "pods", list);
-	cleanup_free char *names = format_names(json_at(network, "pods", list));
+	enum check_result result = check_result_worse(plan_findings_result(&report->findings),
+		plan_findings_result(&report->requirements));
 
-	if (n > 0)
-		output_line(
-			tint, "  %zu running pod%s would %s: %s", n, plural(n), what, names);
-}
-
-static void print_network(const json_t *network)
-{
-	const size_t n_selected =
-		(size_t)json_integer_value(json_at(network, "nodes", "selected"));
-	const char *result = text_at(network, "result");
-	cleanup_free char *fields = format_names(json_object_get(network, "fields")),
-			  *kept = format_names(json_object_get(network, "keptFields"));
-	cleanup_free char *keeping = xasprintf("keep the old %s until restarted", kept);
-	cleanup_buf struct buf head = BUF_INIT;
-
-	buf_printf(&head, "%s: %s", text_at(network, "name"), text_at(network, "change"));
-	if (*fields)
-		buf_printf(&head, " (%s)", fields);
-	if (n_selected > 0)
-		buf_printf(&head, "; %zu of %zu node%s can offer it",
-			count_at(network, "nodes", "offering"), n_selected, plural(n_selected));
-	else if (!str_equal(text_at(network, "change"), "removed"))
-		buf_puts(&head,
-			"; it selects no node: compare its nodeSelector with 'kubectl get nodes --show-labels'");
-	output_line(str_equal(result, RESULT_BAD)    ? TINT_BAD
-		    : str_equal(result, RESULT_GOOD) ? TINT_GOOD
-						     : TINT_NONE,
-		"%s", head.data);
-	print_groups(
-		json_at(network, "nodes", "notOffering"), TINT_NONE, "", " cannot offer it");
-	if (count_at(network, "nodes", "losing") > 0) {
-		cleanup_free char *losing = format_names(json_at(network, "nodes", "losing"));
-
-		output_line(TINT_NONE, "  it works on %s now, and would be lost there", losing);
-	}
-	print_groups(json_at(network, "nodes", "notChecked"), TINT_NONE, "not checked on ", "");
-	print_groups(json_object_get(network, "warnings"), TINT_NONE, "warning for ", "");
-	print_pods(network, "changing", TINT_NONE, "get the change");
-	print_pods(network, "keepingOldSettings", TINT_NONE, keeping);
-	print_pods(network, "notStartingAgain", TINT_NONE,
-		count_at(network, "nodes", "offering") > 0
-			? "keep running, but not start again on the same node"
-			: "keep running, but not start again");
-}
-
-static void print_requirements(const json_t *requirements)
-{
-	if (json_array_size(requirements) > 0) {
-		output_blank();
-		output_line(TINT_HEAD, "Requirements");
-	}
-	JSON_FOR_EACH (each, requirements) {
-		const bool is_bad = str_equal(text_at(each, "result"), RESULT_BAD);
-		cleanup_free char *nodes = format_names(json_object_get(each, "nodes"));
-
-		output_line(is_bad ? TINT_BAD : TINT_NONE, "  %s%s%s: %s",
-			is_bad ? "not met" : "not checked", *nodes ? " on " : "", nodes,
-			text_at(each, "reason"));
-	}
-}
-
-bool plan_report_print(json_t *report, enum output_format format)
-{
-	const char *result = settle_results(report);
-	const bool is_bad = str_equal(result, RESULT_BAD);
-
-	if (format != OUTPUT_TABLE) {
-		output_tree(format, report);
-		return is_bad;
-	}
-	JSON_FOR_EACH (network, json_object_get(report, "networks"))
-		print_network(network);
-	print_requirements(json_object_get(report, "requirements"));
-	output_blank();
-	if (is_bad)
-		output_line(TINT_BAD, "This configuration has problems. Nothing was changed.");
-	else
-		output_line(TINT_GOOD,
-			"No problem was found%s. Nothing was changed. After the change, run the command 'test', which sends real packets.",
-			str_equal(result, RESULT_GOOD) ? ""
-						       : ", but some checks were not made");
-	json_decref(report);
-	return is_bad;
+	LIST_FOR_EACH (const struct plan_subject, subject, &report->subjects)
+		result = check_result_worse(result, plan_subject_result(subject));
+	return result;
 }

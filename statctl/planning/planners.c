@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <signal.h>
 
+#include "common/record/json_member.h"
 #include "statctl/connection/programs.h"
 #include "statd/slices/faults.h"
 #include "statd/slices/publish.h"
@@ -40,15 +41,17 @@ static void on_restored(
 			err->message);
 }
 
-/* The host does not show the devices that are in pods, and these may exclude others. */
+/* The host does not show the devices that are in pods, and these may exclude others. A receive queue stays on the host, and
+ * to restore its share would change the adapter. */
 static void send_allocations(struct planner *each)
 {
 	struct alloc_list list = {0};
 
-	LIST_FOR_EACH (const struct alloc_row, row, &each->all->present->allocations) {
+	LIST_FOR_EACH (const struct alloc_row, row, &each->all->present->rows.allocations) {
 		const bool is_attached = row->state.v == STATE_ATTACHED;
 
-		if (row->prepared && manager_type_parse(row->manager) == each->manager)
+		if (row->prepared && manager_type_parse(row->manager) == each->manager &&
+			each->manager->kinds != KIND_QUEUE)
 			LIST_ADD(&list.allocations,
 				(struct device_alloc){.device = row->prepared,
 					.claim_uid = row->claim_uid,
@@ -203,17 +206,40 @@ static int spawn_planner(struct planners *p, const struct manager_type *manager,
 	return err_errno(err, -rc, "starting %s", path);
 }
 
+/* dmgr-dummy knows its devices only when it has created them. */
+static bool can_plan(const struct manager_type *manager)
+{
+	return !str_equal(manager->name, "dummy");
+}
+
+static void borrow_devices(struct planners *p, const struct manager_type *manager)
+{
+	json_auto_t *settings = config_settings(p->config);
+	const json_t *before = json_at(
+			     p->present->config.spec, "deviceManagerConfigs", manager->section),
+		     *after = json_at(settings, "deviceManagerConfigs", manager->section);
+	struct device_list list = {0};
+
+	LIST_FOR_EACH (const struct device_row, row, &p->present->rows.devices)
+		if (row->device && manager_type_parse(row->manager) == manager)
+			LIST_ADD(&list.devices, *row->device);
+	inventory_report(&p->tables, manager, &list);
+	free(list.devices.v);
+	if (!json_equal(before, after))
+		strlist_add(&p->in_doubt, manager->name);
+}
+
 static int spawn_all(struct planners *p, const char *directory, struct err *err)
 {
-	LIST_FOR_EACH (const struct network, network, &p->config->spec.networks) {
-		const struct manager_type *manager =
-			manager_type_parse(network_manager(network));
-		cleanup_free char *initializer = schema_initializer(manager);
+	for (const struct manager_type *const *manager = manager_types; *manager; manager++) {
+		cleanup_free char *initializer = schema_initializer(*manager);
 
-		if (planners_find(p, manager))
+		if (!config_section(p->config, *manager))
 			continue;
 		table_expect(p->tables.devices, initializer);
-		if (spawn_planner(p, manager, directory, err) < 0)
+		if (!can_plan(*manager))
+			borrow_devices(p, *manager);
+		else if (spawn_planner(p, *manager, directory, err) < 0)
 			return -1;
 	}
 	return p->n > 0 ? spawn_planner(p, NULL, directory, err) : 0;
@@ -309,5 +335,6 @@ void planners_stop(struct planners *p)
 		rec_fini(&rec_device_list, &each->report);
 	}
 	(void)uv_run(p->loop, UV_RUN_NOWAIT); /* the handles are members of *p */
+	strlist_fini(&p->in_doubt);
 	tables_fini(&p->tables);
 }

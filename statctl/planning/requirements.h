@@ -1,17 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Compares a cluster with what netclaim needs; docs/cluster.md has the same table. Each function adds to a plan_report.h. */
+/* Compares a cluster with what netclaim needs; docs/cluster.md has the same table. */
 
-#include <jansson.h>
-#include <stdbool.h>
+#include "statctl/planning/plan_report.h"
 
 /* version: the API server's /version. values: those of the chart, or NULL. */
-void require_of_server(json_t *report, const json_t *version, const json_t *values);
+void require_of_server(struct plan_findings *to, const json_t *version, const json_t *values);
 /* Whether netclaim's pods would run on this Node, by its operating system and architecture. */
 bool node_fits_image(const json_t *node, const json_t *values);
-/* plan: of node_plan_make(), or NULL. */
-void require_of_node(json_t *report, const json_t *node, const json_t *plan);
-/* networks: name -> settings on this node. cilium: the data of Cilium's ConfigMap, or NULL. */
-void warn_of_cilium(json_t *report, const char *node, const json_t *networks,
-	const json_t *plan, const json_t *cilium);
+/* plan may be NULL. */
+void require_of_node(
+	struct plan_findings *to, const json_t *node, const struct node_plan *plan);

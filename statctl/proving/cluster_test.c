@@ -1,426 +1,386 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The nodes are sampled in a random order, which is the same for all networks, so that few nodes are asked and repeated runs
- * reach others. The networks are tested in waves. Before each, the sampled nodes say how many devices and addresses are free.
+ * The networks are tested in waves. Before each, the sampled nodes say how many devices and addresses are free. Then the pods
+ * ping their routers and each other, and each node looks at its pods.
  */
-#include "common/base/random.h"
-#include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
-#include "statctl/output/results.h"
-#include "statctl/proving/testing.h"
-#include "statctl/proving/trial.h"
+#include "common/wire/api_internal.h"
+#include "statctl/proving/test_sample.h"
 #include "statctl/relay/relay.h"
-#include "statd/config/networks.h"
 
-enum { TEST_NODES, TEST_CLUSTER_CONFIGS, TEST_NODE_CONFIGS, N_TEST_LISTS };
-
-struct cluster_test {
-	const struct test_choice *choice;
-	struct relay_list lists[N_TEST_LISTS];
-	json_t *nodes; /* name -> {"addresses", "rank"}, of those that are Ready; a sample has the lowest ranks */
-	json_t *networks; /* name -> {"sample": [node, ...], "lacking": groups of the nodes that do not offer it, "lost": groups of the nodes that offered it until the configuration changed} */
-	json_t *drivers;  /* node -> its driverName */
-	json_t *vf_pools; /* network -> {its vfPool on some node: true} */
-	json_t *rows;
+struct asked_node {
+	const char *name;
+	char *daemon_pod;
+	char *failure; /* why it has not answered; NULL: it has */
+	struct pools_result pools;
+	struct node_view view;
 };
 
 /* The networks that are tested at the same time. */
 struct wave {
-	struct strlist networks, nodes;
-	json_t *pools; /* node -> its `statctl pools`, or why that is unknown */
-	json_t *taken; /* source of addresses -> the number of pods that use it */
+	struct {
+		struct tested_network *v[MAX_OWN_PODS];
+		size_t n;
+	} networks;
+	struct asked_node nodes[MAX_OWN_PODS];
 	struct trial trials[MAX_OWN_PODS];
-	size_t n, n_planned;
+	size_t n_nodes, n, n_planned;
 };
 
-/* --- the sample --------------------------------------------------------------------------- */
-
-static json_t *entry_of(struct cluster_test *t, const char *network)
-{
-	if (!json_object_get(t->networks, network))
-		(void)json_object_set_new(t->networks, network,
-			json_pack("{s[] s[] s[]}", "sample", "lacking", "lost"));
-	return json_object_get(t->networks, network);
-}
-
-static void note_ready_node(void *nodes, const json_t *node)
-{
-	if (object_is_ready(node))
-		(void)json_object_set_new(nodes, object_name(node),
-			json_pack("{sO*}", "addresses", json_at(node, "status", "addresses")));
-}
-
-/* The node that the user has named comes first. If a sample has room for all nodes, they keep their order. */
-static json_int_t choose_rank(const struct cluster_test *t, const char *node)
-{
-	if (str_equal(node, t->choice->node))
-		return -1;
-	return json_object_size(t->nodes) > t->choice->sample ? (json_int_t)(random_u64() >> 1)
-							      : 0;
-}
-
-static json_int_t rank_of_node(const struct cluster_test *t, const char *node)
-{
-	return json_integer_value(json_at(t->nodes, node, "rank"));
-}
-
-static void add_to_sample(const struct cluster_test *t, json_t *sample, const char *node)
-{
-	size_t place = 0;
-
-	JSON_FOR_EACH (other, sample)
-		place += rank_of_node(t, json_string_value(other)) <= rank_of_node(t, node);
-	(void)json_array_insert_new(sample, place, json_string(node));
-	(void)json_array_remove(sample, t->choice->sample);
-}
-
-static void note_vf_pools(struct cluster_test *t, const json_t *config)
-{
-	JSON_FOR_EACH (network, json_at(config, "spec", "networks")) {
-		const char *name = text_at(network, "name"), *pool = text_at(network, "vfPool");
-
-		if (!*pool)
-			continue;
-		if (!json_object_get(t->vf_pools, name))
-			(void)json_object_set_new(t->vf_pools, name, json_object());
-		(void)json_object_set_new(
-			json_object_get(t->vf_pools, name), pool, json_true());
-	}
-}
-
-static void offer_node(void *ctx, const json_t *config)
-{
-	struct cluster_test *t = ctx;
-	const json_t *offered =
-		find_condition(json_object_get(config, "status"), CONDITION_OFFERED);
-	const char *node = object_name(config),
-		   *driver = text_at(json_object_get(config, "spec"), "driverName");
-
-	if (!json_object_get(t->nodes, node) || has_unconfirmed_withdrawal(config))
-		return;
-	note_vf_pools(t, config);
-	(void)json_object_set_new(
-		json_object_get(t->nodes, node), "rank", json_integer(choose_rank(t, node)));
-	(void)json_object_set_new(
-		t->drivers, node, json_string(*driver ? driver : CONFIG_DEFAULT_DRIVER));
-	JSON_FOR_EACH (network, json_object_get(offered, CONDITION_NETWORKS)) {
-		json_t *entry = entry_of(t, text_at(network, "name")),
-		       *sample = json_object_get(entry, "sample");
-
-		if (*text_at(network, "problem"))
-			(void)group_by_reason(
-				json_object_get(entry,
-					*text_at(network, "offeredWith") ? "lost" : "lacking"),
-				text_at(network, "problem"), node);
-		else
-			add_to_sample(t, sample, node);
-	}
-}
-
-/* --- what is free ------------------------------------------------------------------------- */
+/* --- asking nodes ------------------------------------------------------------------------- */
 
 JSON_MASK(name_mask, {"name", NULL});
 JSON_MASK(daemon_pod_mask, {"metadata", &name_mask});
 JSON_MASK(daemon_pods_mask, {"items", &daemon_pod_mask});
 
+static void find_daemon_pods(struct asked_node *nodes, size_t n)
+{
+	ARRAY_FOR_EACH (const struct asked_node, node, nodes, n)
+		relay_send("get " PATH_DAEMON_PODS
+			   "&fieldSelector=status.phase=Running,spec.nodeName=%s",
+			node->name);
+	ARRAY_FOR_EACH (struct asked_node, node, nodes, n) {
+		struct err err;
+		json_auto_t *pods = relay_receive_json(&daemon_pods_mask, &err);
+		const char *pod =
+			object_name(json_array_get(json_object_get(pods, "items"), 0));
+
+		if (*pod)
+			node->daemon_pod = xstrdup(pod);
+		else
+			node->failure = xstrdup("no pod of netclaim runs on this node");
+	}
+}
+
+static int receive_record(const struct rec_desc *desc, void *ret, struct err *err)
+{
+	json_auto_t *tree = relay_receive_json(NULL, err);
+
+	return tree ? rec_decode(desc, tree, REC_LENIENT, "", NULL, ret, err) : -1;
+}
+
 static void ask_for_pools(struct wave *w)
 {
 	struct err err;
 
-	for (size_t i = 0; i < w->nodes.n; i++)
-		relay_send("get " PATH_DAEMON_PODS
-			   "&fieldSelector=status.phase=Running,spec.nodeName=%s",
-			w->nodes.v[i]);
-	for (size_t i = 0; i < w->nodes.n; i++)
-		(void)json_object_set_new(
-			w->pools, w->nodes.v[i], relay_receive_json(&daemon_pods_mask, &err));
-	for (size_t i = 0; i < w->nodes.n; i++) {
-		const char *pod = object_name(
-			json_array_get(json_at(w->pools, w->nodes.v[i], "items"), 0));
+	find_daemon_pods(w->nodes, w->n_nodes);
+	ARRAY_FOR_EACH (const struct asked_node, node, w->nodes, w->n_nodes)
+		if (node->daemon_pod)
+			relay_send("node %s pools", node->daemon_pod);
+	ARRAY_FOR_EACH (struct asked_node, node, w->nodes, w->n_nodes)
+		if (node->daemon_pod &&
+			receive_record(&rec_pools_result, &node->pools, &err) < 0)
+			node->failure = xasprintf(
+				"netclaim does not answer on this node: %s", err.message);
+}
 
-		if (*pod)
-			relay_send("node %s pools", pod);
-		else
-			(void)json_object_set_new(w->pools, w->nodes.v[i],
-				json_string("no pod of netclaim runs on this node"));
-	}
-	for (size_t i = 0; i < w->nodes.n; i++) {
-		json_t *pools = json_is_string(json_object_get(w->pools, w->nodes.v[i]))
-					? NULL
-					: relay_receive_json(NULL, &err);
+/* A plugin or a node of release 0.6.0 has no view, and what depends on it is not checked. */
+static void ask_for_views(struct wave *w)
+{
+	struct err ignored;
 
-		if (pools || !json_is_string(json_object_get(w->pools, w->nodes.v[i])))
-			(void)json_object_set_new(w->pools, w->nodes.v[i],
-				pools ? pools
-				      : json_sprintf(
-						"netclaim does not answer on this node: %s",
-						err.message));
+	ARRAY_FOR_EACH (const struct asked_node, node, w->nodes, w->n_nodes)
+		if (!node->failure)
+			relay_send("view %s", node->daemon_pod);
+	ARRAY_FOR_EACH (struct asked_node, node, w->nodes, w->n_nodes) {
+		if (node->failure || receive_record(&rec_node_view, &node->view, &ignored) < 0)
+			continue;
+		ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
+			if (str_equal(trial->pod.node, node->name))
+				trial->view =
+					LIST_FIND(&node->view.pods, network, trial->network);
 	}
 }
 
-/* The operator counts the addresses of ranges that it divides, and a node those of its own ranges. */
-static int64_t count_free_addresses(const struct cluster_test *t, const json_t *pool)
+static void asked_node_fini(struct asked_node *node)
 {
-	const json_t *of_node = json_object_get(pool, "freeAddresses");
-	int64_t fewest = INT64_MAX;
-
-	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
-		JSON_FOR_EACH (family,
-			json_object_get(json_find_by(json_at(config, "status", "networks"),
-						"name", text_at(pool, "name")),
-				"addresses"))
-			fewest = MIN(
-				fewest, json_integer_value(json_object_get(family, "free")));
-	return fewest == INT64_MAX && of_node ? json_integer_value(of_node) : fewest;
+	free(node->daemon_pod);
+	free(node->failure);
+	rec_fini(&rec_pools_result, &node->pools);
+	rec_fini(&rec_node_view, &node->view);
 }
 
-/* A node gets a fixed address as a range of one, so only the ClusterConfig shows it. */
-static bool has_fixed_address(const struct cluster_test *t, const char *network)
+/* --- nodes that lack a network ------------------------------------------------------------ */
+
+/* A row for the nodes of this list, which may be NULL. */
+static void add_row_without_pod(const struct tested_network *network,
+	const struct strlist *nodes, const char *why, bool is_failure, struct test_rows *to)
 {
-	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
-		JSON_FOR_EACH (
-			entry, json_object_get(json_at(config, "spec", "spec"), "networks"))
-			if (str_equal(text_at(entry, "name"), network) &&
-				json_object_get(entry, "address"))
-				return true;
-	return false;
+	cleanup_free char *names = nodes ? test_format_names(nodes) : NULL,
+			  *skipped = xstrdup(why);
+
+	if (!nodes || nodes->n > 0)
+		trial_judge(&(struct trial){.network = network->name,
+				    .skipped = skipped,
+				    .is_unavailable = is_failure,
+				    .pod.node = names ? names : ""},
+			to);
 }
 
-static void add_trial(
-	const struct cluster_test *t, struct wave *w, const char *network, const char *node)
+/* Removes the group's nodes from the stranded ones, so that only nodes which the network does not select are left there. */
+static void judge_lacking_group(
+	struct tested_network *network, struct lacking_nodes *group, struct test_rows *to)
 {
-	const json_t *of_node = json_object_get(w->pools, node),
-		     *found = json_find_by(json_object_get(of_node, "pools"), "name", network);
-	json_auto_t *pool = found ? json_shared(found) : json_pack("{ss}", "name", network);
-	const char *source = *text_at(json_object_get(pool, "settings"), "addressPool")
-				     ? text_at(json_object_get(pool, "settings"), "addressPool")
-				     : network;
-	const int64_t n_taken = json_integer_value(json_object_get(w->taken, source));
-	struct trial *trial = &w->trials[w->n++];
+	cleanup_strlist struct strlist failing = {0}, others = {0};
+	cleanup_free char *why = xasprintf("%s: %s",
+		group->is_lost ? "the network was lost by a change"
+			       : "running pods use the network, but the node lacks it",
+		group->reason);
 
-	trial_init(trial, node, pool, count_free_addresses(t, pool) - n_taken,
-		t->choice->namespace);
-	trial->node_addresses = json_at(t->nodes, node, "addresses");
-	trial->pod.class = xasprintf("%s.%s", network, text_at(t->drivers, node));
-	trial->is_unavailable =
-		json_is_string(of_node) || json_object_get(pool, "whyUnavailable");
-	if (json_is_string(of_node))
-		str_replace(&trial->skipped, json_string_value(of_node));
-	else if (!trial->is_unavailable && has_fixed_address(t, source))
-		str_replace(&trial->skipped, SKIPPED_FIXED);
-	if (!trial->skipped)
-		(void)json_object_set_new(w->taken, source, json_integer(n_taken + 1));
+	for (size_t i = 0; i < group->names.n; i++) {
+		const char *node = group->names.v[i];
+
+		strlist_add(group->is_lost || strlist_has(&network->stranded, node) ? &failing
+										    : &others,
+			node);
+		strlist_remove(&network->stranded, node);
+	}
+	add_row_without_pod(network, &failing, why, true, to);
+	add_row_without_pod(network, &others, group->reason, network->sample.n == 0, to);
+}
+
+/* The node of --node gets a row even if the network is not for it. */
+static void judge_named_node(
+	const struct test_sample *t, const struct tested_network *network, struct test_rows *to)
+{
+	const struct tested_node *node =
+		t->choice->node ? test_sample_find_node(t, t->choice->node) : NULL;
+	cleanup_strlist struct strlist named = {0};
+
+	if (!node || strlist_has(&node->pools, network->name) ||
+		strlist_has(&network->stranded, node->name))
+		return;
+	LIST_FOR_EACH (const struct lacking_nodes, group, &network->lacking)
+		if (strlist_has(&group->names, node->name))
+			return;
+	strlist_add(&named, node->name);
+	add_row_without_pod(
+		network, &named, "the network does not select this node", false, to);
+}
+
+/* A network that only some nodes lack has not failed, unless a change took it from them, or their pods use it. */
+static void judge_lacking_nodes(
+	const struct test_sample *t, struct tested_network *network, struct test_rows *to)
+{
+	const bool is_offered = network->sample.n > 0;
+
+	LIST_FOR_EACH (struct lacking_nodes, group, &network->lacking)
+		judge_lacking_group(network, group, to);
+	add_row_without_pod(network, &network->unreported,
+		"the node has not reported the network: see 'kubectl netclaim status'", false,
+		to);
+	judge_named_node(t, network, to);
+	add_row_without_pod(network, &network->stranded,
+		"running pods use the network, but it no longer selects their node, so they cannot start there again after a reboot: correct the nodeSelector, the node's labels or its NodeConfig, or move the pods",
+		true, to);
+	if (t->claims_err.kind != ERR_NONE) {
+		cleanup_free char *why = xasprintf(
+			"whether pods use the network on nodes that do not have it: cannot list the ResourceClaims: %s",
+			t->claims_err.message);
+
+		add_row_without_pod(network, NULL, why, false, to);
+	}
+	if (!is_offered && network->lacking.n == 0)
+		add_row_without_pod(network, NULL,
+			"no node that is Ready has this network; 'kubectl netclaim networks' says why",
+			true, to);
 }
 
 /* --- one wave ----------------------------------------------------------------------------- */
 
-/* The large packets go to the pod's peer, or else to a router that answers pings. Returns NULL if there is neither. */
-static json_t *request_large_packets(struct wave *w, const struct trial *trial)
+/* The operator counts the addresses of ranges that it divides, and a node those of its own ranges. */
+static int64_t count_free_addresses(const struct wave *w, const struct tested_network *network,
+	const struct pool_status *pool, const char *source)
 {
-	json_t *to_peer = trial_choose_peer(w->trials, w->n, (size_t)(trial - w->trials));
+	int64_t n = INT64_MAX;
 
-	if (to_peer)
-		return to_peer;
-	JSON_FOR_EACH (router, json_object_get(trial->routers, "hosts"))
-		if (json_is_true(json_object_get(router, "answers")))
-			return json_pack("{sb}", "fullSize", true);
-	return NULL;
+	if (network->free_addresses.set)
+		n = network->free_addresses.v;
+	else if (pool && pool->free_addresses.set)
+		n = pool->free_addresses.v;
+	ARRAY_FOR_EACH (const struct trial, other, w->trials, w->n)
+		n -= !other->skipped && str_equal(other->traits.address_source, source);
+	return n;
+}
+
+static void add_trial(const struct test_sample *t, struct wave *w,
+	const struct tested_network *network, const struct asked_node *node)
+{
+	const struct pool_status *pool = LIST_FIND(&node->pools.pools, name, network->name);
+	const struct tested_node *configured = test_sample_find_node(t, node->name);
+	struct trial_budget budget = {.takes_last_device = t->choice->takes_last_device,
+		.namespace = t->choice->namespace};
+	struct trial *trial = &w->trials[w->n];
+	const struct tested_network *source;
+
+	trial_init(trial, network->name, node->name, pool, t->choice->namespace);
+	source = LIST_FIND(&t->networks, name, trial->traits.address_source);
+	trial->traits.has_fixed_address |= source && source->has_fixed_address;
+	budget.n_free_addresses =
+		count_free_addresses(w, network, pool, trial->traits.address_source);
+	trial_admit(trial, pool, &budget);
+	trial->pod.class =
+		xasprintf("%s.%s", network->name, configured ? configured->driver : "");
+	if (node->failure) {
+		str_replace(&trial->skipped, node->failure);
+		trial->is_unavailable = true;
+	}
+	w->n++;
+}
+
+/* Asks the pods whose request is not NULL, and frees the requests. */
+static void ask_pods(struct wave *w, json_t **requests)
+{
+	struct own_pod *pods[MAX_OWN_PODS] = {0};
+
+	for (size_t i = 0; i < w->n; i++)
+		pods[i] = &w->trials[i].pod;
+	own_pods_ask(pods, (const json_t *const *)requests, w->n);
+	for (size_t i = 0; i < w->n; i++) {
+		struct trial *trial = &w->trials[i];
+		json_auto_t *answer = take_ptr(trial->pod.answer);
+		struct probed_link link = {0},
+				   *kept = trial->peer ? &trial->to_peer : &trial->link;
+		struct err err;
+
+		json_decref(take_ptr(requests[i]));
+		if (!answer)
+			continue;
+		if (rec_decode(&rec_probed_link, answer, REC_LENIENT, "", NULL, &link, &err) <
+			0) {
+			trial->pod.failure =
+				xasprintf("the pod's answer is invalid: %s", err.message);
+			continue;
+		}
+		rec_fini(&rec_probed_link, kept);
+		*kept = link;
+		trial->has_answered = true;
+	}
+}
+
+/* The large packets go to the pod's peer, or else to a router that answers pings. Returns NULL if there is neither. */
+static json_t *request_large_packets(struct wave *w, size_t at)
+{
+	struct probe_request request = {0};
+	json_t *tree = NULL;
+
+	trial_choose_peer(w->trials, w->n, at, &request.peers);
+	LIST_FOR_EACH (const struct probed_host, router, &w->trials[at].link.hosts)
+		if (router->answers.v)
+			request.full_size = (struct rec_bool){true, true};
+	if (request.peers.n > 0 || request.full_size.v)
+		tree = rec_encode(&rec_probe_request, &request);
+	rec_fini(&rec_probe_request, &request);
+	return tree;
 }
 
 static void send_packets(struct wave *w)
 {
 	struct own_pod *pods[MAX_OWN_PODS];
-	json_t *requests[MAX_OWN_PODS];
+	json_t *requests[MAX_OWN_PODS] = {0};
 	size_t n = 0;
 
-	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n) {
+	for (size_t i = 0; i < w->n; i++) {
+		struct trial *trial = &w->trials[i];
+		const struct probe_request first = {
+			.awaits_link = {!trial->traits.has_no_interface, true}};
+
 		if (trial->skipped)
 			continue;
-		requests[n] = json_object();
+		requests[i] = rec_encode(&rec_probe_request, &first);
 		pods[n++] = &trial->pod;
 	}
 	if (n == 0)
 		return;
 	own_pods_start(pods, n);
 	relay_progress("sending packets");
-	own_pods_ask(pods, (const json_t *const *)requests, n);
-	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
-		trial->routers = take_ptr(trial->pod.answer);
-	for (size_t i = 0; i < n; i++) {
-		json_decref(requests[i]);
-		requests[i] =
-			request_large_packets(w, container_of(pods[i], struct trial, pod));
-	}
-	own_pods_ask(pods, (const json_t *const *)requests, n);
-	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
-		if (!trial->peer && trial->pod.answer) {
-			json_decref(trial->routers);
-			trial->routers = take_ptr(trial->pod.answer);
-		}
-	for (size_t i = 0; i < n; i++)
-		json_decref(requests[i]);
+	ask_pods(w, requests);
+	for (size_t i = 0; i < w->n; i++)
+		requests[i] = request_large_packets(w, i);
+	ask_pods(w, requests);
+	ask_for_views(w);
 	own_pods_delete();
 }
 
-static void add_row_without_pod(const struct cluster_test *t, const char *network,
-	const json_t *nodes, const char *why, bool is_failure)
+static struct asked_node *node_of_wave(struct wave *w, const char *name)
 {
-	cleanup_free char *names = format_names(nodes);
-	const struct trial trial = {.network = (char *)(uintptr_t)network,
-		.skipped = (char *)(uintptr_t)why,
-		.is_unavailable = is_failure,
-		.pod.node = names ? names : ""};
-
-	(void)json_array_append_new(t->rows, trial_judge(&trial));
+	ARRAY_FOR_EACH (struct asked_node, node, w->nodes, w->n_nodes)
+		if (str_equal(node->name, name))
+			return node;
+	w->nodes[w->n_nodes].name = name;
+	return &w->nodes[w->n_nodes++];
 }
 
-/* As in `helm test`, a network that only some nodes lack has not failed, unless a change took it from them. */
-static void add_lacking_nodes(const struct cluster_test *t, const char *network)
+static void run_wave(const struct test_sample *t, struct wave *w, struct test_rows *to)
 {
-	const json_t *lacking = json_at(t->networks, network, "lacking"),
-		     *lost = json_at(t->networks, network, "lost");
-	const bool is_offered = json_array_size(json_at(t->networks, network, "sample")) > 0;
+	cleanup_strlist struct strlist networks = {0};
+	cleanup_free char *names = NULL;
 
-	JSON_FOR_EACH (group, lost) {
-		cleanup_free char *why = xasprintf(
-			"the network was lost by a change: %s", text_at(group, "reason"));
-
-		add_row_without_pod(t, network, json_object_get(group, "nodes"), why, true);
-	}
-	JSON_FOR_EACH (group, lacking)
-		add_row_without_pod(t, network, json_object_get(group, "nodes"),
-			text_at(group, "reason"), !is_offered);
-	if (!is_offered && json_array_size(lacking) + json_array_size(lost) == 0)
-		add_row_without_pod(t, network, NULL,
-			"no node that is Ready has this network; 'kubectl netclaim networks' says why",
-			true);
-}
-
-static void run_wave(const struct cluster_test *t, struct wave *w)
-{
-	json_auto_t *pools = json_object(), *taken = json_object();
-	cleanup_free char *names = strlist_join(&w->networks, ", ");
-
-	w->pools = pools;
-	w->taken = taken;
-	if (w->nodes.n > 0)
-		relay_progress(
-			"testing %s on %zu node%s", names, w->nodes.n, plural(w->nodes.n));
-	ask_for_pools(w);
 	for (size_t i = 0; i < w->networks.n; i++)
-		JSON_FOR_EACH (node, json_at(t->networks, w->networks.v[i], "sample"))
-			add_trial(t, w, w->networks.v[i], json_string_value(node));
+		strlist_add(&networks, w->networks.v[i]->name);
+	names = strlist_join(&networks, ", ");
+	if (w->n_nodes > 0)
+		relay_progress(
+			"testing %s on %zu node%s", names, w->n_nodes, plural(w->n_nodes));
+	ask_for_pools(w);
+	for (size_t i = 0; i < w->networks.n; i++) {
+		const struct tested_network *network = w->networks.v[i];
+
+		for (size_t k = 0; k < network->sample.n; k++)
+			add_trial(t, w, network, node_of_wave(w, network->sample.v[k]));
+	}
 	send_packets(w);
 	for (size_t i = 0; i < w->networks.n; i++) {
 		ARRAY_FOR_EACH (const struct trial, trial, w->trials, w->n)
-			if (str_equal(trial->network, w->networks.v[i]))
-				(void)json_array_append_new(t->rows, trial_judge(trial));
-		add_lacking_nodes(t, w->networks.v[i]);
+			if (str_equal(trial->network, w->networks.v[i]->name))
+				trial_judge(trial, to);
+		judge_lacking_nodes(t, w->networks.v[i], to);
+		if (w->networks.v[i]->why_outdated)
+			add_row_without_pod(w->networks.v[i], NULL,
+				w->networks.v[i]->why_outdated, false, to);
 	}
 	ARRAY_FOR_EACH (struct trial, trial, w->trials, w->n)
 		trial_fini(trial);
-	strlist_fini(&w->networks);
-	strlist_fini(&w->nodes);
-	*w = (struct wave){0};
+	ARRAY_FOR_EACH (struct asked_node, node, w->nodes, w->n_nodes)
+		asked_node_fini(node);
+	memset(w, 0, sizeof(*w));
 }
 
 /* Such networks take turns, so that the test holds one VF of a node at a time. */
-static bool shares_vfs_with_wave(
-	const struct cluster_test *t, const struct wave *w, const char *network)
+static bool shares_vfs_with_wave(const struct wave *w, const struct tested_network *network)
 {
-	JSON_FOR_EACH_MEMBER (pool, unused, json_object_get(t->vf_pools, network))
-		for (size_t i = 0; i < w->networks.n; i++)
-			if (json_at(t->vf_pools, w->networks.v[i], pool))
+	for (size_t i = 0; i < w->networks.n; i++)
+		for (size_t k = 0; k < network->vf_pools.n; k++)
+			if (strlist_has(&w->networks.v[i]->vf_pools, network->vf_pools.v[k]))
 				return true;
 	return false;
 }
 
-static void run_waves(const struct cluster_test *t)
+static void run_waves(const struct test_sample *t, struct test_rows *to)
 {
-	struct wave wave = {0};
+	cleanup_free struct wave *w = xcalloc(1, sizeof(*w));
 
-	JSON_FOR_EACH_MEMBER (network, entry, t->networks) {
-		const json_t *sample = json_object_get(entry, "sample");
-
-		if (!test_choice_has(t->choice, network))
+	LIST_FOR_EACH (struct tested_network, network, &t->networks) {
+		if (!test_choice_has(t->choice, network->name))
 			continue;
-		if (wave.n_planned + json_array_size(sample) > MAX_OWN_PODS ||
-			shares_vfs_with_wave(t, &wave, network))
-			run_wave(t, &wave);
-		wave.n_planned += json_array_size(sample);
-		strlist_add(&wave.networks, network);
-		JSON_FOR_EACH (node, sample)
-			strlist_add_once(&wave.nodes, json_string_value(node));
+		if (w->n_planned + network->sample.n > MAX_OWN_PODS ||
+			w->networks.n == MAX_OWN_PODS || shares_vfs_with_wave(w, network))
+			run_wave(t, w, to);
+		w->n_planned += network->sample.n;
+		w->networks.v[w->networks.n++] = network;
+		for (size_t i = 0; i < network->sample.n; i++)
+			(void)node_of_wave(w, network->sample.v[i]);
 	}
-	run_wave(t, &wave);
+	run_wave(t, w, to);
 }
 
-/* --- all of it ---------------------------------------------------------------------------- */
-
-JSON_MASK(tested_status_mask, {"conditions", NULL}, {"addresses", NULL}, {"networks", NULL},
-	{"observedGeneration", NULL});
-JSON_MASK(tested_node_mask, {"metadata", &name_mask}, {"status", &tested_status_mask});
-JSON_MASK(tested_manager_mask, {"manager", NULL});
-JSON_MASK(tested_metadata_mask, {"name", NULL}, {"generation", NULL},
-	{"managedFields", &tested_manager_mask});
-JSON_MASK(tested_network_mask, {"name", NULL}, {"vfPool", NULL});
-JSON_MASK(tested_spec_mask, {"driverName", NULL}, {"pools", &name_mask},
-	{"addressPools", &name_mask}, {"networks", &tested_network_mask});
-JSON_MASK(tested_config_mask, {"metadata", &tested_metadata_mask}, {"spec", &tested_spec_mask},
-	{"status", &tested_status_mask});
-JSON_MASK(tested_group_mask, {"spec", NULL}, {"status", &tested_status_mask});
-
-/* The NodeConfigs are read last, so that each can be judged as it arrives. */
-static int read_networks(struct cluster_test *t, struct err *err)
+int cluster_test(const struct test_choice *choice, struct test_rows *ret, struct err *err)
 {
-	relay_read_lists(t->lists, TEST_NODE_CONFIGS);
-	JSON_FOR_EACH (config, t->lists[TEST_CLUSTER_CONFIGS].items)
-		JSON_FOR_EACH (
-			network, json_object_get(json_at(config, "spec", "spec"), "networks"))
-			(void)entry_of(t, text_at(network, "name"));
-	relay_read_lists(&t->lists[TEST_NODE_CONFIGS], 1);
-	for (int i = 0; i < N_TEST_LISTS; i++)
-		if (t->lists[i].err.kind != ERR_NONE &&
-			(i != TEST_CLUSTER_CONFIGS || t->lists[i].err.kind != ERR_NOT_FOUND)) {
-			*err = t->lists[i].err;
-			return -1;
-		}
-	if (t->choice->node && !json_object_get(t->drivers, t->choice->node))
-		return err_set(err, ERR_NOT_FOUND,
-			"no node %.100s is Ready and has a configuration of netclaim",
-			t->choice->node);
-	return test_choice_check(t->choice, t->networks, err);
-}
+	struct test_sample sample = {.choice = choice};
+	const int rc = test_sample_read(&sample, err);
 
-json_t *cluster_test(const struct test_choice *choice, struct err *err)
-{
-	json_auto_t *nodes = json_object(), *networks = json_object(), *drivers = json_object();
-	json_auto_t *vf_pools = json_object();
-	struct cluster_test t = {
-		.choice = choice,
-		.lists =
-			{
-				[TEST_NODES] = {.path = PATH_NODES,
-					.mask = &tested_node_mask,
-					.each = note_ready_node,
-					.ctx = nodes},
-				[TEST_NODE_CONFIGS] = {.path = PATH_NODE_CONFIGS,
-					.mask = &tested_config_mask,
-					.each = offer_node,
-					.ctx = &t},
-				[TEST_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
-					.mask = &tested_group_mask},
-			},
-		.nodes = nodes,
-		.networks = networks,
-		.drivers = drivers,
-		.vf_pools = vf_pools,
-	};
-
-	if (read_networks(&t, err) == 0) {
-		t.rows = json_array();
-		run_waves(&t);
-	}
-	relay_lists_fini(t.lists, N_TEST_LISTS);
-	return t.rows;
+	if (rc == 0)
+		run_waves(&sample, ret);
+	test_sample_fini(&sample);
+	return rc;
 }

@@ -1,5 +1,4 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "common/record/json_member.h"
 #include "statctl/output/results.h"
 #include "statctl/proving/testing.h"
 
@@ -11,19 +10,25 @@ bool test_choice_has(const struct test_choice *choice, const char *network)
 	return !choice->networks[0];
 }
 
-int test_choice_check(const struct test_choice *choice, const json_t *known, struct err *err)
+char *test_format_names(const struct strlist *names)
 {
-	json_auto_t *names = json_array();
-	cleanup_free char *listed = NULL;
+	json_auto_t *array = json_array();
 
-	JSON_FOR_EACH_MEMBER (name, unused, known)
-		(void)json_array_append_new(names, json_string(name));
-	listed = format_names(names);
-	if (json_array_size(names) == 0)
+	for (size_t i = 0; i < names->n; i++)
+		(void)json_array_append_new(array, json_string(names->v[i]));
+	return format_names(array);
+}
+
+int test_choice_check(
+	const struct test_choice *choice, const struct strlist *known, struct err *err)
+{
+	cleanup_free char *listed = test_format_names(known);
+
+	if (known->n == 0)
 		return err_set(err, ERR_NOT_FOUND,
 			"the configuration has no networks; pools of the long form are not tested");
 	for (char *const *name = choice->networks; *name; name++)
-		if (!json_object_get(known, *name))
+		if (!strlist_has(known, *name))
 			return err_set(err, ERR_NOT_FOUND,
 				"there is no network %.64s; the configuration has %s", *name,
 				listed);

@@ -2,46 +2,149 @@
 #include "statctl/proving/test_report.h"
 
 #include "common/record/json_member.h"
+#include "statctl/diagnosis/silence.h"
 #include "statctl/output/results.h"
 #include "statctl/output/table.h"
 
-static const char *const checks[] = {"address", "router", "otherNode", "mtu"};
+/* --- the result --------------------------------------------------------------------------- */
 
-/* A row of the table. */
-struct test_row {
-	const char *network, *node;
-	const json_t *all;
-};
-
-static enum tint put_check(const void *row, size_t at, struct buf *out)
+static bool has_result(const struct test_check *check, enum check_result result)
 {
-	const json_t *check = json_object_get(((const struct test_row *)row)->all, checks[at]);
+	return check->summary && check->verdict.result.v == result;
+}
 
-	buf_puts(out, text_at(check, "summary"));
-	return str_equal(text_at(check, "result"), RESULT_BAD) ? TINT_BAD : TINT_NONE;
+static size_t count_checks(const struct test_rows *rows, enum check_result result)
+{
+	size_t n = 0;
+
+	LIST_FOR_EACH (const struct test_row, row, rows)
+		for (size_t i = 0; i < N_TEST_SUBJECTS; i++)
+			n += has_result(&row->checks[i], result);
+	return n;
+}
+
+enum check_result test_report_result(const struct test_rows *rows)
+{
+	if (count_checks(rows, CHECK_BAD) > 0)
+		return CHECK_BAD;
+	return count_checks(rows, CHECK_GOOD) > 0 && count_checks(rows, CHECK_NOT_MADE) == 0
+		       ? CHECK_GOOD
+		       : CHECK_NOT_MADE;
+}
+
+static void put_counts(const struct test_rows *rows, struct buf *out)
+{
+	const size_t n_bad = count_checks(rows, CHECK_BAD),
+		     n_open = count_checks(rows, CHECK_NOT_MADE),
+		     n_good = count_checks(rows, CHECK_GOOD);
+
+	if (n_bad > 0)
+		buf_printf(out, "%zu check%s failed.", n_bad, plural(n_bad));
+	else if (n_good == 0)
+		buf_puts(out, "Not checked: no check could be made.");
+	else if (n_open > 0)
+		buf_printf(out, "%zu check%s passed, and %zu could not be made.", n_good,
+			plural(n_good), n_open);
+	else
+		buf_printf(out, "All %zu checks passed.", n_good);
+}
+
+char *test_report_last_line(const struct test_rows *rows, bool is_cluster)
+{
+	cleanup_strlist struct strlist answered = {0}, silent = {0};
+	cleanup_free char *names = NULL;
+	struct buf line = BUF_INIT;
+
+	LIST_FOR_EACH (const struct test_row, row, rows)
+		if (row->outside_answers)
+			strlist_add_once(&answered, row->network);
+	LIST_FOR_EACH (const struct test_row, row, rows)
+		if (!strlist_has(&answered, row->network))
+			strlist_add_once(&silent, row->network);
+	put_counts(rows, &line);
+	if (answered.n == 0)
+		buf_puts(&line, is_cluster ? " No host outside the cluster answered"
+					   : " No other host answered");
+	else
+		buf_puts(&line, is_cluster ? " A host outside the cluster answered"
+					   : " Another host answered");
+	names = strlist_join(&silent, ", ");
+	if (answered.n > 0 && silent.n > 0)
+		buf_printf(&line, ", except on %s", names);
+	buf_puts(&line, ".");
+	return buf_take(&line);
+}
+
+/* --- for programs ------------------------------------------------------------------------- */
+
+static json_t *tree_of_check(const struct test_check *check)
+{
+	json_t *causes = check->causes ? json_array() : NULL;
+
+	for (unsigned i = 0; i < N_SILENCE_CAUSES; i++)
+		if (check->causes & SILENCE_BIT(i))
+			(void)json_array_append_new(
+				causes, json_string(silence_cause_name((enum silence_cause)i)));
+	return json_pack("{ss ss ss* so*}", "result",
+		check_result_names[check->verdict.result.v], "summary", check->summary,
+		"reason", check->verdict.reason, "causes", causes);
+}
+
+static json_t *tree_of_rows(const struct test_rows *rows)
+{
+	static const char *const names[N_TEST_SUBJECTS] = {[TEST_ADDRESS] = "address",
+		[TEST_ROUTER] = "router",
+		[TEST_OTHER_NODE] = "otherNode",
+		[TEST_MTU] = "mtu"};
+	json_t *tests = json_array();
+
+	LIST_FOR_EACH (const struct test_row, row, rows) {
+		json_t *test = json_pack("{ss ss}", "network", row->network, "node", row->node);
+
+		for (size_t i = 0; i < N_TEST_SUBJECTS; i++)
+			if (row->checks[i].summary)
+				(void)json_object_set_new(
+					test, names[i], tree_of_check(&row->checks[i]));
+		(void)json_object_set_new(
+			test, "outsideHostAnswered", json_boolean(row->outside_answers));
+		(void)json_array_append_new(tests, test);
+	}
+	return json_pack("{ss so}", "result", check_result_names[test_report_result(rows)],
+		"tests", tests);
+}
+
+/* --- for people --------------------------------------------------------------------------- */
+
+static enum tint put_check(
+	const struct test_row *row, enum test_subject subject, struct buf *out)
+{
+	const struct test_check *check = &row->checks[subject];
+
+	buf_puts(out, check->summary ? check->summary : "");
+	return has_result(check, CHECK_BAD) ? TINT_BAD : TINT_NONE;
 }
 
 static enum tint cell_address(const void *row, const void *ctx UNUSED, struct buf *out)
 {
-	return put_check(row, 0, out);
+	return put_check(row, TEST_ADDRESS, out);
 }
 
 static enum tint cell_router(const void *row, const void *ctx UNUSED, struct buf *out)
 {
-	return put_check(row, 1, out);
+	return put_check(row, TEST_ROUTER, out);
 }
 
 static enum tint cell_other_node(const void *row, const void *ctx UNUSED, struct buf *out)
 {
-	return put_check(row, 2, out);
+	return put_check(row, TEST_OTHER_NODE, out);
 }
 
 static enum tint cell_mtu(const void *row, const void *ctx UNUSED, struct buf *out)
 {
-	return put_check(row, 3, out);
+	return put_check(row, TEST_MTU, out);
 }
 
-static void print_table(const json_t *rows)
+static void print_table(const struct test_rows *rows)
 {
 	static const struct output_column columns[] = {
 		{.heading = "NETWORK", COLUMN_TEXT(struct test_row, network)},
@@ -51,33 +154,32 @@ static void print_table(const json_t *rows)
 		{.heading = "OTHER NODE", .cell = cell_other_node},
 		{.heading = "MTU", .cell = cell_mtu},
 	};
-	cleanup_free struct test_row *v = xcalloc(json_array_size(rows), sizeof(*v));
 
-	JSON_FOR_EACH_AT (i, row, rows)
-		v[i] = (struct test_row){text_at(row, "network"), text_at(row, "node"), row};
 	output_table_print(
-		&(struct output_table){columns, ARRAY_SIZE(columns), sizeof(*v), NULL}, v,
-		json_array_size(rows), OUTPUT_TABLE);
+		&(struct output_table){columns, ARRAY_SIZE(columns), sizeof(*rows->v), NULL},
+		rows->v, rows->n, OUTPUT_TABLE);
 }
 
 /* Prints each reason of the checks with this result once for a network, with its nodes. */
-static void print_reasons(const json_t *rows, const char *result, const char *label)
+static void print_reasons(
+	const struct test_rows *rows, enum check_result result, const char *label)
 {
 	json_auto_t *by_network = json_object();
 
-	JSON_FOR_EACH (row, rows) {
-		const char *network = text_at(row, "network"), *last = "";
+	LIST_FOR_EACH (const struct test_row, row, rows) {
+		const char *last = NULL;
 
-		if (!json_object_get(by_network, network))
-			(void)json_object_set_new(by_network, network, json_array());
-		for (size_t i = 0; i < ARRAY_SIZE(checks); i++) {
-			const json_t *check = json_object_get(row, checks[i]);
+		if (!json_object_get(by_network, row->network))
+			(void)json_object_set_new(by_network, row->network, json_array());
+		for (size_t i = 0; i < N_TEST_SUBJECTS; i++) {
+			const char *reason = row->checks[i].verdict.reason;
 
-			if (str_equal(text_at(check, "result"), result) &&
-				*text_at(check, "reason") &&
-				!str_equal(text_at(check, "reason"), last))
-				(void)group_by_reason(json_object_get(by_network, network),
-					last = text_at(check, "reason"), text_at(row, "node"));
+			if (!has_result(&row->checks[i], result) || !reason ||
+				str_equal(reason, last))
+				continue;
+			(void)group_by_reason(
+				json_object_get(by_network, row->network), reason, row->node);
+			last = reason;
 		}
 	}
 	JSON_FOR_EACH_MEMBER (network, groups, by_network)
@@ -85,51 +187,25 @@ static void print_reasons(const json_t *rows, const char *result, const char *la
 			cleanup_free char *nodes =
 				format_names(json_object_get(group, "nodes"));
 
-			output_line(str_equal(result, RESULT_BAD) ? TINT_BAD : TINT_NONE,
+			output_line(result == CHECK_BAD ? TINT_BAD : TINT_NONE,
 				"%s: %s%s%s: %s", label, network, *nodes ? " on " : "", nodes,
 				text_at(group, "reason"));
 		}
 }
 
-static size_t count_checks(const json_t *rows, const char *result)
+void test_report_print(const struct test_rows *rows, bool is_cluster, enum output_format format)
 {
-	size_t n = 0;
-
-	JSON_FOR_EACH (row, rows)
-		for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
-			n += str_equal(
-				text_at(json_object_get(row, checks[i]), "result"), result);
-	return n;
-}
-
-bool test_report_print(json_t *rows, enum output_format format)
-{
-	const size_t n_bad = count_checks(rows, RESULT_BAD),
-		     n_open = count_checks(rows, RESULT_NOT_CHECKED),
-		     n_good = count_checks(rows, RESULT_GOOD);
+	static const enum tint tints[] = {
+		[CHECK_GOOD] = TINT_GOOD, [CHECK_NOT_MADE] = TINT_NONE, [CHECK_BAD] = TINT_BAD};
+	cleanup_free char *last_line = test_report_last_line(rows, is_cluster);
 
 	if (format != OUTPUT_TABLE) {
-		output_tree(format, json_pack("{ss so}", "result",
-					    n_bad    ? RESULT_BAD
-					    : n_open ? RESULT_NOT_CHECKED
-						     : RESULT_GOOD,
-					    "tests", rows));
-		return n_bad > 0;
+		output_tree(format, tree_of_rows(rows));
+		return;
 	}
 	print_table(rows);
 	output_blank();
-	print_reasons(rows, RESULT_GOOD, "Note");
-	print_reasons(rows, RESULT_NOT_CHECKED, "Not tested");
-	print_reasons(rows, RESULT_BAD, "Failed");
-	if (n_bad > 0)
-		output_line(TINT_BAD, "%zu check%s failed.", n_bad, plural(n_bad));
-	else if (n_open > 0)
-		output_line(TINT_NONE, "%zu check%s passed, and %zu could not be made.", n_good,
-			plural(n_good), n_open);
-	else if (n_good == 1)
-		output_line(TINT_GOOD, "The check passed.");
-	else
-		output_line(TINT_GOOD, "All %zu checks passed.", n_good);
-	json_decref(rows);
-	return n_bad > 0;
+	print_reasons(rows, CHECK_NOT_MADE, "Not tested");
+	print_reasons(rows, CHECK_BAD, "Failed");
+	output_line(tints[test_report_result(rows)], "%s", last_line);
 }

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Runs `test`. Both functions return an array of the rows of trial_judge(), or NULL after a failure. */
+/* Runs `test`. Both functions add to *ret, which the caller must fini, and fail only if they cannot begin. */
 
 #include "statctl/connection/statctl.h"
+#include "statctl/proving/trial_checks.h"
 
 struct test_choice {
 	char *const *networks; /* ends with NULL; none: all */
+	bool takes_last_device;
 	/* only in a cluster */
 	const char *namespace; /* of the pods */
 	const char *node;      /* is part of each network's sample; NULL: any */
@@ -14,10 +16,14 @@ struct test_choice {
 };
 
 /* With pods that the plugin creates (statctl/relay/relay.h). */
-json_t *cluster_test(const struct test_choice *choice, struct err *err);
+int cluster_test(const struct test_choice *choice, struct test_rows *ret, struct err *err);
 /* With commands of netclaim-run. It needs root. */
-json_t *host_test(struct statctl *s, const struct test_choice *choice, struct err *err);
+int host_test(struct statctl *s, const struct test_choice *choice, struct test_rows *ret,
+	struct err *err);
 
 bool test_choice_has(const struct test_choice *choice, const char *network);
-/* Fails if a chosen network is not among the keys of `known`, or if that is empty. */
-int test_choice_check(const struct test_choice *choice, const json_t *known, struct err *err);
+/* Fails if a chosen network is not known, or if none is. */
+int test_choice_check(
+	const struct test_choice *choice, const struct strlist *known, struct err *err);
+/* As format_names(). The caller frees the result. */
+char *test_format_names(const struct strlist *names);

@@ -10,6 +10,8 @@
 #define PAUSE_MS       250
 #define EVENTS_MS      2000  /* most pods run by then, and their Events are not read */
 #define UNSCHEDULED_MS 15000 /* the scheduler may have to learn of the claim first */
+#define TOUCH_MS       4000  /* between two wakings of a kubelet */
+#define REATTACH_MS    20000 /* a kubelet makes a new sandbox within its period of 10 to 15 s */
 #define START_MS       90000 /* a node may have to pull the image */
 
 JSON_MASK(pod_metadata_mask, {"name", NULL}, {"uid", NULL});
@@ -44,9 +46,11 @@ static const char *find_event(
 }
 
 /* Returns NULL while the pod may still start. The caller frees the result. */
-static char *why_not_started(const json_t *pod, const json_t *events, uint64_t waited_ms)
+static char *why_not_started(
+	struct own_pod *own, const json_t *pod, const json_t *events, uint64_t waited_ms)
 {
-	static const char *const refusals[] = {"PrepareFailed", "AttachFailed", NULL};
+	static const char *const refusals[] = {"PrepareFailed", NULL};
+	static const char *const failed_attaches[] = {"AttachFailed", NULL};
 	static const char *const delays[] = {"PrepareWaiting", "FailedPrepareDynamicResources",
 		"FailedCreatePodSandBox", "Failed", NULL};
 	static const char *const hopeless[] = {"ImagePullBackOff", "InvalidImageName",
@@ -62,6 +66,12 @@ static char *why_not_started(const json_t *pod, const json_t *events, uint64_t w
 	if (!pod)
 		return xstrdup("the pod was deleted");
 	if (event)
+		return xstrdup(event);
+	/* On a busy node an attach can miss its deadline, and succeed in the next sandbox. */
+	event = find_event(events, pod, failed_attaches);
+	if (event && !own->attach_ends_ms)
+		own->attach_ends_ms = waited_ms + REATTACH_MS;
+	if (event && waited_ms >= MIN(own->attach_ends_ms, (uint64_t)START_MS))
 		return xstrdup(event);
 	if (ended || str_equal(text_at(status, "phase"), "Failed"))
 		return xasprintf("the pod has ended: %s",
@@ -82,18 +92,19 @@ static char *why_not_started(const json_t *pod, const json_t *events, uint64_t w
 }
 
 /* A kubelet may ask for a new pod's claim before the API server knows that this node may read it. Its next try comes a
- * minute later, or when the pod changes. */
-static void wake_kubelet(struct own_pod *own, const json_t *pod, const json_t *events)
+ * minute later, or when the pod changes, and can be too early again. */
+static void wake_kubelet(
+	struct own_pod *own, const json_t *pod, const json_t *events, uint64_t waited_ms)
 {
 	static const char *const reasons[] = {"FailedPrepareDynamicResources", NULL};
 	const char *event = find_event(events, pod, reasons);
 	cleanup_buf struct buf reply = BUF_INIT;
 	struct err ignored;
 
-	if (own->was_touched || !event || !strstr(event, "no relationship found"))
+	if (waited_ms < own->next_touch_ms || !event || !strstr(event, "no relationship found"))
 		return;
-	own->was_touched = true;
-	relay_send("touch %u", own->number);
+	own->next_touch_ms = waited_ms + TOUCH_MS;
+	relay_send("touch %u %u", own->number, ++own->n_touches);
 	(void)relay_receive(&reply, &ignored);
 }
 
@@ -145,11 +156,12 @@ static size_t look_at_pods(struct own_pod *const *pods, size_t n, uint64_t waite
 		pods[i]->runs =
 			str_equal(text_at(json_object_get(pod, "status"), "phase"), "Running");
 		if (!pods[i]->runs)
-			pods[i]->failure = found ? why_not_started(pod, events, waited_ms)
-						 : xstrdup(err.message);
+			pods[i]->failure =
+				found ? why_not_started(pods[i], pod, events, waited_ms)
+				      : xstrdup(err.message);
 		if (pods[i]->runs || pods[i]->failure)
 			continue;
-		wake_kubelet(pods[i], pod, events);
+		wake_kubelet(pods[i], pod, events, waited_ms);
 		n_open++;
 	}
 	return n_open;

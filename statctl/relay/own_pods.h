@@ -4,6 +4,7 @@
 /* The short-lived pods of `plan` and `test`, which the plugin creates (relay.h). */
 
 #include <jansson.h>
+#include <stdint.h>
 
 #include "common/base/err.h"
 
@@ -17,7 +18,10 @@ struct own_pod {
 	/* private */
 	unsigned number;
 	bool runs;
-	bool was_touched; /* to make its kubelet try again */
+	unsigned n_touches;     /* to make its kubelet try again */
+	uint64_t next_touch_ms; /* since the pods were created */
+	uint64_t
+		attach_ends_ms; /* likewise: a failed attach counts from then on; 0: none has failed */
 };
 
 /* Creates the pods, and waits until each runs or has failed. */

@@ -21,7 +21,8 @@
  *	test-pod NUMBER NODE CLASS creates a pod with a claim of this DeviceClass
  *	pods, events               lists these pods, and the warnings of their namespace
  *	ask NUMBER JSON            `statctl agent` in one of them
- *	touch NUMBER               annotates one of them, so that its kubelet tries again
+ *	touch NUMBER COUNT         annotates one of them with COUNT, so that its kubelet tries again
+ *	view POD                   what the node of this pod of netclaim sees of them: statctl/proving/node_view.h
  *	clean                      deletes them and their claims
  */
 

@@ -280,6 +280,13 @@ static void put_nodes(const char *only_node)
 	relay_lists_fini(lists, ARRAY_SIZE(lists));
 }
 
+static void put_summary(void)
+{
+	cleanup_summary struct summary summary = summary_make();
+
+	put_tree("summary.json", summary_encode(&summary));
+}
+
 void archive_of_cluster(const char *driver_name, const char *only_node)
 {
 	cleanup_free char *slices = xasprintf(
@@ -288,7 +295,7 @@ void archive_of_cluster(const char *driver_name, const char *only_node)
 	cleanup_free char *events =
 		xasprintf("/api/v1/events?fieldSelector=reportingComponent=%s", driver_name);
 
-	put_tree("summary.json", summary_make());
+	put_summary();
 	put_list("daemonsets", PATH_DAEMON_SETS, &plain_mask, driver_name);
 	put_list("clusterconfigs", PATH_CLUSTER_CONFIGS, &plain_mask, driver_name);
 	put_list("nodeconfigs", PATH_NODE_CONFIGS, &plain_mask, driver_name);

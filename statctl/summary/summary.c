@@ -1,19 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
+ * Reads the cluster's objects into the facts that judgement.c decides on, and encodes the result.
+ *
  * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. NodeConfigs are
  * read only where they are made by hand or by Cilium's operator, and netclaim's pods only if the DaemonSet has unready pods.
  * The plugin judges the users' pods, with the code of its command `pods`.
  */
 #include "statctl/summary/summary.h"
 
+#include "common/kube/objects/network_health.h"
 #include "common/kube/objects/node_config.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "statctl/output/results.h"
+#include "statctl/relay/page_reader.h"
 #include "statctl/relay/relay.h"
 
-#define RESULT_IN_PROGRESS "in-progress"
-#define START_MS           60000 /* a younger pod of netclaim that is not ready is starting */
+#define START_MS 60000 /* a younger pod of netclaim that is not ready is starting */
 
 enum {
 	OF_DAEMON_SETS,
@@ -25,259 +28,108 @@ enum {
 	N_SUMMARY_LISTS
 };
 
-static json_t *make_part(const char *result, const char *fmt, ...)
-	__attribute__((format(printf, 2, 3)));
+struct reading {
+	struct cluster_facts facts;
+	json_t *unready_nodes;
+	json_t *networks; /* of the NodeConfigs, by name, as network_health_judge() takes them */
+	json_t *failures; /* node -> node_failures_read(), if it has any */
+};
 
-static json_t *make_part(const char *result, const char *fmt, ...)
+static struct rec_int read_int(const json_t *value)
 {
-	cleanup_buf struct buf text = BUF_INIT;
-	va_list ap;
-
-	va_start(ap, fmt);
-	buf_vprintf(&text, fmt, ap);
-	va_end(ap);
-	str_sanitize(text.data);
-	return json_pack("{ss ss}", "result", result, "message", text.data);
+	return (struct rec_int){.v = json_integer_value(value), .set = json_is_integer(value)};
 }
 
+/* For a count that is omitted if it is zero. */
 static int number_at(const json_t *object, const char *outer, const char *inner)
 {
 	return (int)json_integer_value(json_at(object, outer, inner));
 }
 
+static struct listing listing_of(const struct relay_list *list)
+{
+	const bool has_failed = list->err.kind != ERR_NONE;
+
+	return (struct listing){.is_read = list->path && !has_failed,
+		.failure = has_failed ? list->err.message : NULL};
+}
+
 /* Returns NULL unless the API server hides fields of the object. The arguments are those of own_fields.h. */
-static json_t *judge_fields(
+static char *explain_hidden(
 	const json_t *object, const json_t *spec, const char *kind, const char *type)
 {
 	cleanup_free char *hidden = own_fields_hidden(object, spec, type, NULL);
-	cleanup_free char *why =
-		hidden ? own_fields_explain(kind, object_name(object), hidden) : NULL;
 
-	return why ? make_part(RESULT_BAD, REASON_FIELDS_HIDDEN ": %s", why) : NULL;
+	return hidden ? own_fields_explain(kind, object_name(object), hidden) : NULL;
 }
 
-/* --- daemons ------------------------------------------------------------------------------ */
+/* --- daemons and ClusterConfigs ----------------------------------------------------------- */
 
-static int sum_of(const json_t *daemon_sets, const char *field)
+static struct daemon_facts read_daemon_sets(const struct relay_list *list)
 {
-	int sum = 0;
+	struct daemon_facts facts = {.sets = listing_of(list)};
 
-	JSON_FOR_EACH (set, daemon_sets)
-		sum += number_at(set, "status", field);
-	return sum;
+	JSON_FOR_EACH (set, list->items) {
+		if (!json_is_integer(json_at(set, "status", "desiredNumberScheduled")))
+			facts.sets = (struct listing){
+				.failure = "a DaemonSet of netclaim has no status"};
+		facts.wanted += number_at(set, "status", "desiredNumberScheduled");
+		facts.ready += number_at(set, "status", "numberReady");
+		facts.updated += number_at(set, "status", "updatedNumberScheduled");
+	}
+	return facts;
 }
 
-static bool has_unready_daemons(const json_t *daemon_sets)
-{
-	return sum_of(daemon_sets, "numberReady") <
-	       sum_of(daemon_sets, "desiredNumberScheduled");
-}
-
-struct unready_pods {
-	json_t *nodes;
-	bool has_old_pod; /* one that is neither starting nor ending */
-};
-
-static void add_unready_pod(void *ctx, const json_t *pod)
+static void read_daemon_pod(void *ctx, const json_t *pod)
 {
 	const json_t *metadata = json_object_get(pod, "metadata");
-	const char *node = text_at(json_object_get(pod, "spec"), "nodeName");
-	struct unready_pods *unready = ctx;
+	const char *node = text_at(json_object_get(pod, "spec"), "nodeName"),
+		   *deleted = text_at(metadata, "deletionTimestamp");
+	struct reading *r = ctx;
 	char recently[RFC3339_SIZE];
 
 	if (object_is_ready(pod))
 		return;
 	if (*node)
-		(void)json_array_append_new(unready->nodes, json_string(node));
-	unready->has_old_pod |=
-		strcmp(text_at(metadata, *text_at(metadata, "deletionTimestamp")
-						 ? "deletionTimestamp"
-						 : "creationTimestamp"),
+		(void)json_array_append_new(r->unready_nodes, json_string(node));
+	r->facts.daemons.has_old_pod |=
+		strcmp(*deleted ? deleted : text_at(metadata, "creationTimestamp"),
 			rfc3339_format(wall_ms() - START_MS, false, recently)) < 0;
 }
 
-/* The readiness probe of netclaim's pod is `statctl status`. An update stops at a pod that stays unready. */
-static json_t *judge_daemons(const struct relay_list *sets, const struct relay_list *pods)
+static enum rollout_state read_rollout_state(const json_t *condition)
 {
-	const int wanted = sum_of(sets->items, "desiredNumberScheduled"),
-		  updated = sum_of(sets->items, "updatedNumberScheduled");
-	const struct unready_pods *unready = pods->ctx;
-	const bool is_starting = has_unready_daemons(sets->items) &&
-				 pods->err.kind == ERR_NONE && !unready->has_old_pod;
-	const bool is_updating = updated < wanted && !unready->has_old_pod;
-	cleanup_free char *names = format_names(unready->nodes),
-			  *update = xasprintf("; an update has replaced %d of %d pod%s",
-				  updated, wanted, plural((size_t)wanted));
-	json_t *part;
-
-	if (sets->err.kind != ERR_NONE)
-		return make_part(RESULT_NOT_CHECKED, "%s", sets->err.message);
-	part = make_part(is_updating || is_starting         ? RESULT_IN_PROGRESS
-			 : has_unready_daemons(sets->items) ? RESULT_BAD
-							    : RESULT_GOOD,
-		"ready on %d of %d node%s%s%s%s", sum_of(sets->items, "numberReady"), wanted,
-		plural((size_t)wanted), *names ? ", not on " : "", names,
-		updated < wanted ? update
-		: is_starting    ? "; netclaim is starting"
-				 : "");
-	(void)json_object_update_new(part, json_pack("{si si so}", "nodes", wanted, "ready",
-						   sum_of(sets->items, "numberReady"),
-						   "notReady", json_shared(unready->nodes)));
-	return part;
+	if (!condition)
+		return ROLLOUT_UNKNOWN;
+	if (str_equal(text_at(condition, "status"), "True"))
+		return ROLLOUT_COMPLETE;
+	return str_equal(text_at(condition, "reason"), "InProgress") ? ROLLOUT_IN_PROGRESS
+								     : ROLLOUT_STOPPED;
 }
 
-/* --- ClusterConfigs ----------------------------------------------------------------------- */
-
-static json_t *judge_fields_of_cluster(const json_t *config)
-{
-	return judge_fields(
-		config, json_at(config, "spec", "spec"), "ClusterConfig", CONDITION_ROLLOUT);
-}
-
-/* Whether netclaim's operator has written the status for the present spec. */
-static bool is_processed(const json_t *config)
-{
-	const json_t *status = json_object_get(config, "status");
-
-	return find_condition(status, CONDITION_ROLLOUT) &&
-	       json_equal(json_object_get(status, "observedGeneration"),
-		       json_at(config, "metadata", "generation"));
-}
-
-static json_t *judge_rollout(const json_t *config, bool has_operator, bool is_restarting)
+static void read_cluster_config(struct cluster_facts *facts, const json_t *config)
 {
 	const json_t *status = json_object_get(config, "status"),
-		     *rollout = find_condition(status, CONDITION_ROLLOUT);
-	const int selected = number_at(status, "nodes", "selected"),
-		  ready = selected - number_at(status, "nodes", "notReady");
-	const char *message = text_at(rollout, "message"), *name = object_name(config);
-	json_t *hidden = judge_fields_of_cluster(config);
+		     *rollout = find_condition(status, CONDITION_ROLLOUT),
+		     *spec = json_at(config, "spec", "spec");
+	json_auto_t *own = own_fields_of(spec);
 
-	if (hidden)
-		return hidden;
-	if (!has_operator)
-		return make_part(RESULT_BAD,
-			"netclaim-operator does not run, so nodes get no changes and no addresses, and the rest may be out of date");
-	if (rollout && !json_object_get(status, "observedGeneration"))
-		return make_part(RESULT_NOT_CHECKED,
-			"the API server hides the status of ClusterConfig %s, probably because Cilium has replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
-			name);
-	if (!is_processed(config))
-		return make_part(RESULT_IN_PROGRESS,
-			"the operator has not processed ClusterConfig %s yet", name);
-	if (selected == 0)
-		return make_part(RESULT_NOT_CHECKED,
-			"ClusterConfig %s selects no node: check its nodeSelector", name);
-	if (str_equal(text_at(rollout, "status"), "True"))
-		return make_part(RESULT_GOOD, "ClusterConfig %s is rolled out to %d node%s%s%s",
-			name, ready, plural((size_t)ready), *message ? "; " : "", message);
-	if (!str_equal(text_at(rollout, "reason"), "InProgress"))
-		return make_part(RESULT_BAD, "ClusterConfig %s is stopped: %s", name, message);
-	/* While its pod restarts, a node reports daemons as missing, and advises to enable them. */
-	if (is_restarting)
-		message = "the rollout goes on when netclaim's pods have restarted";
-	return make_part(RESULT_IN_PROGRESS, "ClusterConfig %s was sent to %d of %d node%s%s%s",
-		name, number_at(status, "nodes", "updated"), selected, plural((size_t)selected),
-		*message ? "; " : "", message);
-}
-
-/* During a rollout, a new network is offered nowhere at first. A network for an empty group of nodes has no fault. */
-static json_t *judge_network(const json_t *status, bool is_settled)
-{
-	const json_t *lacking = json_array_get(json_at(status, "nodes", "notOffering"), 0);
-	const char *problem =
-		json_string_value(json_array_get(json_object_get(status, "problems"), 0));
-	cleanup_free char *text = lacking ? xasprintf("%s: %s", text_at(lacking, "node"),
-						    text_at(lacking, "reason"))
-					  : xstrdup_opt(problem);
-	const int offering = number_at(status, "nodes", "offering"),
-		  selected = number_at(status, "nodes", "selected");
-	json_int_t n_free = -1;
-
-	JSON_FOR_EACH (family, json_object_get(status, "addresses"))
-		n_free = n_free < 0 ? json_integer_value(json_object_get(family, "free"))
-				    : MIN(n_free, json_integer_value(
-							  json_object_get(family, "free")));
-	if (text)
-		str_sanitize(text);
-	return json_pack("{ss ss si si so* sI ss*}", "name", text_at(status, "name"), "result",
-		offering > 0   ? RESULT_GOOD
-		: !is_settled  ? RESULT_IN_PROGRESS
-		: selected > 0 ? RESULT_BAD
-			       : RESULT_NOT_CHECKED,
-		"selected", selected, "offering", offering, "freeAddresses",
-		n_free < 0 ? NULL : json_integer(n_free), "podsWaiting",
-		json_integer_value(json_object_get(status, "podsWaiting")), "problem", text);
-}
-
-static void add_cluster_configs(json_t *summary, const struct relay_list *lists)
-{
-	const json_t *deployment = json_array_get(lists[OF_OPERATOR].items, 0);
-	const struct unready_pods *unready = lists[OF_DAEMON_PODS].ctx;
-	const bool is_restarting =
-		!unready->has_old_pod &&
-		str_equal(text_at(json_object_get(summary, "daemons"), "result"),
-			RESULT_IN_PROGRESS);
-
-	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items) {
-		json_t *rollout = judge_rollout(config,
-			!deployment || number_at(deployment, "status", "availableReplicas") > 0,
-			is_restarting);
-
-		if (lists[OF_OPERATOR].err.kind != ERR_NONE &&
-			str_equal(text_at(rollout, "result"), RESULT_GOOD))
-			(void)json_object_update_new(rollout,
-				make_part(RESULT_NOT_CHECKED,
-					"%s, but it is unknown whether netclaim-operator still runs: %s",
-					text_at(rollout, "message"),
-					lists[OF_OPERATOR].err.message));
-		(void)json_array_append_new(json_object_get(summary, "rollouts"), rollout);
-		JSON_FOR_EACH (network, json_at(config, "status", "networks"))
-			(void)json_array_append_new(json_object_get(summary, "networks"),
-				judge_network(network, !str_equal(text_at(rollout, "result"),
-							       RESULT_IN_PROGRESS)));
-	}
-}
-
-/* Whether a ClusterConfig would wait for netclaim's operator for ever. Cilium's operator may serve it instead. */
-static bool lacks_operator(const struct relay_list *lists)
-{
-	if (lists[OF_OPERATOR].err.kind != ERR_NONE ||
-		json_array_size(lists[OF_OPERATOR].items) > 0)
-		return false;
-	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items)
-		if (!is_processed(config))
-			return true;
-	return false;
-}
-
-/* Reports each ClusterConfig with fields that do not reach the nodes, because the API server hides them or because Cilium's
- * operator does not pass them on. The NodeConfigs lack these fields, and so report no failure. */
-static void add_lost_fields(json_t *summary, const json_t *configs)
-{
-	JSON_FOR_EACH (config, configs) {
-		json_auto_t *own = own_fields_of(json_at(config, "spec", "spec"));
-		json_t *part = judge_fields_of_cluster(config);
-
-		if (!part && own && !is_processed(config))
-			part = make_part(RESULT_BAD,
-				"ClusterConfig %s has the field %s, which only netclaim-operator passes on to the nodes: install that operator in the place of Cilium's, or remove the field",
-				object_name(config),
-				json_object_iter_key(json_object_iter(own)));
-		if (part)
-			(void)json_array_append_new(json_object_get(summary, "rollouts"), part);
-	}
+	LIST_ADD(&facts->configs,
+		(struct cluster_config_facts){.name = object_name(config),
+			.message = text_at(rollout, "message"),
+			.state = read_rollout_state(rollout),
+			.generation = read_int(json_at(config, "metadata", "generation")),
+			.observed_generation =
+				read_int(json_object_get(status, "observedGeneration")),
+			.selected = number_at(status, "nodes", "selected"),
+			.not_ready = number_at(status, "nodes", "notReady"),
+			.updated = number_at(status, "nodes", "updated"),
+			.hidden = explain_hidden(
+				config, spec, "ClusterConfig", CONDITION_ROLLOUT),
+			.own_field = xstrdup_opt(json_object_iter_key(json_object_iter(own)))});
 }
 
 /* --- NodeConfigs that were made by hand, or by Cilium's operator --------------------------- */
-
-/* Only sums are kept, because a large cluster has many NodeConfigs. */
-struct node_configs {
-	size_t n, n_failed;
-	char *first_failure; /* "NODE: MESSAGE" */
-	json_t *networks;    /* by name */
-	json_t *hidden;      /* the part for the first one with hidden fields, or NULL */
-};
 
 /* Builds what the operator would write into status.networks. */
 static void count_network(json_t *networks, const json_t *network, const char *node)
@@ -315,65 +167,121 @@ static const json_t *find_failed_condition(const json_t *status)
 		       : NULL;
 }
 
-static void note_node_config(void *ctx, const json_t *config)
+static void read_node_config(void *ctx, const json_t *config)
 {
 	const json_t *status = json_object_get(config, "status"),
 		     *failed = find_failed_condition(status);
-	struct node_configs *configs = ctx;
+	const char *node = object_name(config);
+	struct reading *r = ctx;
+	struct node_config_facts *facts = &r->facts.nodes;
 
 	if (has_unconfirmed_withdrawal(config))
 		return;
-	configs->n++;
-	if (failed && configs->n_failed++ == 0)
-		configs->first_failure =
-			xasprintf("%s: %s", object_name(config), text_at(failed, "message"));
-	if (!configs->hidden)
-		configs->hidden = judge_fields(config, json_object_get(config, "spec"),
+	facts->n++;
+	if (failed && facts->n_failed++ == 0)
+		facts->first_failure = xasprintf("%s: %s", node, text_at(failed, "message"));
+	if (!find_condition(status, CONDITION_ACCEPTED) && facts->n_silent++ == 0)
+		facts->first_silent = xstrdup(node);
+	if (!facts->hidden)
+		facts->hidden = explain_hidden(config, json_object_get(config, "spec"),
 			"NodeConfig", CONDITION_ACCEPTED);
 	JSON_FOR_EACH (network,
 		json_object_get(find_condition(status, CONDITION_OFFERED), CONDITION_NETWORKS))
-		count_network(configs->networks, network, object_name(config));
+		count_network(r->networks, network, node);
+	(void)json_object_set_new(r->failures, node, node_failures_read(status));
 }
 
-/* A cluster whose NodeConfigs are made by hand may lack the CRD of ClusterConfigs. */
-static bool is_unread(const struct relay_list *cluster_configs)
+/* --- networks and pods -------------------------------------------------------------------- */
+
+/* status: an element of status.networks. Takes ownership of health. */
+static void add_network(
+	struct summary *summary, const json_t *status, json_t *health, bool is_complete)
 {
-	return cluster_configs->err.kind != ERR_NONE &&
-	       cluster_configs->err.kind != ERR_NOT_FOUND;
+	struct rec_int n_free = {0};
+
+	JSON_FOR_EACH (family, json_object_get(status, "addresses")) {
+		const int64_t n = json_integer_value(json_object_get(family, "free"));
+
+		n_free = (struct rec_int){.v = n_free.set ? MIN(n_free.v, n) : n, .set = true};
+	}
+	LIST_ADD(&summary->networks,
+		(struct summary_network){.name = xstrdup(text_at(status, "name")),
+			.part = judge_network(text_at(health, "result"),
+				json_string_value(json_object_get(health, "message")),
+				is_complete),
+			.selected = number_at(status, "nodes", "selected"),
+			.offering = number_at(status, "nodes", "offering"),
+			.n_free = n_free,
+			.n_waiting = {.v = json_integer_value(
+					      json_object_get(status, "podsWaiting")),
+				.set = true},
+			.n_failing = read_int(json_object_get(status, "podsFailing")),
+			.health = health});
 }
 
-static void add_node_configs(json_t *summary, const struct relay_list *list,
-	const struct relay_list *cluster_configs)
+static void add_networks_of_operator(
+	struct summary *summary, const struct cluster_facts *facts, const json_t *configs)
 {
-	const bool has_cluster_config = json_array_size(cluster_configs->items) > 0;
-	const struct node_configs *configs = list->ctx;
-	const size_t n = configs->n, n_failed = configs->n_failed;
-	json_t *part;
+	JSON_FOR_EACH_AT (i, config, configs) {
+		struct summary_part rollout = judge_rollout(facts, &facts->configs.v[i]);
 
-	JSON_FOR_EACH_MEMBER (name, network, configs->networks)
-		(void)json_array_append_new(
-			json_object_get(summary, "networks"), judge_network(network, true));
-	if (list->err.kind != ERR_NONE)
-		part = make_part(RESULT_NOT_CHECKED, "%s", list->err.message);
-	else if (configs->hidden)
-		part = json_incref(configs->hidden);
-	else if (n_failed > 0)
-		part = make_part(RESULT_BAD, "%zu of %zu NodeConfig%s %s that of %s", n_failed,
-			n, plural(n),
-			n_failed == 1 ? "is not applied," : "are not applied, such as",
-			configs->first_failure);
-	else if (is_unread(cluster_configs))
-		return;
-	else if (n == 0 && has_cluster_config)
-		part = make_part(RESULT_BAD,
-			"there is a ClusterConfig, but no node has a NodeConfig: install netclaim-operator, or check Cilium's operator and the nodeSelector");
-	else
-		part = make_part(RESULT_GOOD,
-			"%s; %zu node%s a NodeConfig, and none reports a failure",
-			has_cluster_config ? "netclaim-operator is not installed"
-					   : "there is no ClusterConfig",
-			n, n == 1 ? " has" : "s have");
-	(void)json_array_append_new(json_object_get(summary, "rollouts"), part);
+		JSON_FOR_EACH (network, json_at(config, "status", "networks"))
+			add_network(summary, network,
+				network_health_get(network, rollout.is_in_progress), true);
+		check_verdict_fini(&rollout.verdict);
+	}
+}
+
+/* Without an operator, nobody else has judged the networks. */
+static void add_networks_of_nodes(struct summary *summary, const struct reading *r)
+{
+	JSON_FOR_EACH_MEMBER (name, network, r->networks) {
+		struct network_facts facts = {0};
+
+		JSON_FOR_EACH_MEMBER (node, of_node, r->failures) {
+			network_facts_add_failure(&facts, node, json_object_get(of_node, name));
+		}
+		add_network(summary, network, network_health_judge(network, &facts),
+			r->facts.nodes.list.is_read);
+		summary->networks.v[summary->networks.n - 1].n_failing = (struct rec_int){
+			.v = facts.n_failing_pods, .set = facts.n_failing_pods > 0};
+	}
+}
+
+static RECORD(rec_summary_pod, struct summary_pod, "pod", NULL, "a pod with a problem",
+	REC_STR(struct summary_pod, pod, "pod", REC_REQUIRED, 0, NULL, "NAMESPACE/NAME"),
+	REC_STR(struct summary_pod, problem, "problem", REC_REQUIRED, MAX_OBJECT_BYTES, NULL,
+		"its first problem"));
+
+static RECORD(rec_summary_pods, struct summary_pods, "pods", NULL, "the pods of a cluster",
+	REC_INT(struct summary_pods, n_with_devices, "withDevices", REC_REQUIRED, 0, INT32_MAX,
+		"how many have devices"),
+	REC_INT(struct summary_pods, n_with_problems, "withProblems", REC_REQUIRED, 0,
+		INT32_MAX, "how many have a problem"),
+	REC_RECS(struct summary_pods, problems, "problems", REC_ALWAYS, 0, struct summary_pod,
+		&rec_summary_pod, "the first of these"),
+	REC_ENUM(struct summary_pods, result, "result", REC_REQUIRED, enum check_result,
+		check_result_names, "of all pods"),
+	REC_STR(struct summary_pods, partly_checked, "partlyChecked", REC_OPTIONAL, 0, NULL,
+		"which lists were not read"),
+	REC_STR(struct summary_pods, not_checked, "notChecked", REC_OPTIONAL, 0, NULL,
+		"why no pod was checked"));
+
+static struct summary_pods ask_for_pods(void)
+{
+	struct summary_pods pods = {0};
+	json_auto_t *reply = NULL;
+	struct err err;
+
+	relay_send("judge-pods");
+	reply = relay_receive_json(NULL, &err);
+	if (reply && rec_decode(&rec_summary_pods, reply, REC_LENIENT, "pods", NULL, &pods,
+			     &err) == 0)
+		return pods;
+	return (struct summary_pods){.n_with_devices.set = true,
+		.n_with_problems.set = true,
+		.result = {.v = CHECK_NOT_MADE, .set = true},
+		.not_checked = xstrdup(err.message)};
 }
 
 /* --- all of it ---------------------------------------------------------------------------- */
@@ -399,68 +307,152 @@ JSON_MASK(cluster_config_mask, {"metadata", &managed_metadata_mask}, {"spec", NU
 JSON_MASK(node_config_mask, {"metadata", &managed_metadata_mask}, {"spec", NULL},
 	{"status", &conditions_mask});
 
-/* Reads the reply to "judge-pods". */
-static json_t *receive_pods(void)
+/* The facts borrow from the lists. */
+static void read_cluster(struct reading *r, struct relay_list lists[N_SUMMARY_LISTS])
 {
-	struct err err;
-	json_t *pods = relay_receive_json(NULL, &err);
+	struct cluster_facts *facts = &r->facts;
+	const json_t *deployment;
 
-	return pods ? pods
-		    : json_pack("{si si s[] ss ss}", "withDevices", 0, "withProblems", 0,
-			      "problems", "result", RESULT_NOT_CHECKED, "notChecked",
-			      err.message);
+	relay_read_lists(lists, N_FIRST_LISTS);
+	facts->daemons = read_daemon_sets(&lists[OF_DAEMON_SETS]);
+	facts->deployments = listing_of(&lists[OF_OPERATOR]);
+	deployment = json_array_get(lists[OF_OPERATOR].items, 0);
+	facts->has_operator = deployment != NULL;
+	facts->is_operator_available = number_at(deployment, "status", "availableReplicas") > 0;
+	facts->cluster_configs = listing_of(&lists[OF_CLUSTER_CONFIGS]);
+	/* A cluster whose NodeConfigs are made by hand may lack the CRD of ClusterConfigs. */
+	facts->cluster_configs.is_read |= lists[OF_CLUSTER_CONFIGS].err.kind == ERR_NOT_FOUND;
+	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items)
+		read_cluster_config(facts, config);
+
+	if (facts->daemons.ready < facts->daemons.wanted)
+		lists[OF_DAEMON_PODS].path = PATH_DAEMON_PODS;
+	if (needs_node_configs(facts))
+		lists[OF_NODE_CONFIGS].path = PATH_NODE_CONFIGS;
+	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
+	facts->daemons.pods = listing_of(&lists[OF_DAEMON_PODS]);
+	facts->daemons.unready_nodes = format_names(r->unready_nodes);
+	facts->nodes.list = listing_of(&lists[OF_NODE_CONFIGS]);
 }
 
-json_t *summary_make(void)
+static void reading_fini(struct reading *r)
 {
-	json_auto_t *unready_nodes = json_array(), *networks = json_object();
-	struct unready_pods unready = {unready_nodes, false};
-	struct node_configs node_configs = {.networks = networks};
+	LIST_FOR_EACH (struct cluster_config_facts, config, &r->facts.configs) {
+		free(config->hidden);
+		free(config->own_field);
+	}
+	free(r->facts.configs.v);
+	free(r->facts.daemons.unready_nodes);
+	free(r->facts.nodes.first_failure);
+	free(r->facts.nodes.first_silent);
+	free(r->facts.nodes.hidden);
+	json_decref(r->unready_nodes);
+	json_decref(r->networks);
+	json_decref(r->failures);
+}
+
+struct summary summary_make(void)
+{
+	struct reading r = {.unready_nodes = json_array(),
+		.networks = json_object(),
+		.failures = json_object()};
 	struct relay_list lists[N_SUMMARY_LISTS] = {
 		[OF_DAEMON_SETS] = {.path = PATH_DAEMON_SETS, .mask = &status_only_mask},
 		[OF_OPERATOR] = {.path = PATH_OPERATOR, .mask = &status_only_mask},
 		[OF_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
 			.mask = &cluster_config_mask},
-		[OF_DAEMON_PODS] = {.path = NULL,
-			.mask = &readiness_mask,
-			.each = add_unready_pod,
-			.ctx = &unready},
-		[OF_NODE_CONFIGS] = {.path = NULL,
-			.mask = &node_config_mask,
-			.each = note_node_config,
-			.ctx = &node_configs},
+		[OF_DAEMON_PODS] = {.mask = &readiness_mask,
+			.each = read_daemon_pod,
+			.ctx = &r},
+		[OF_NODE_CONFIGS] = {.mask = &node_config_mask,
+			.each = read_node_config,
+			.ctx = &r},
 	};
-	const struct relay_list *cluster_configs = &lists[OF_CLUSTER_CONFIGS];
-	json_t *summary;
+	struct summary summary;
 
-	relay_read_lists(lists, N_FIRST_LISTS);
-	lists[OF_DAEMON_PODS].path =
-		has_unready_daemons(lists[OF_DAEMON_SETS].items) ? PATH_DAEMON_PODS : NULL;
-	if (json_array_size(cluster_configs->items) == 0 || lacks_operator(lists))
-		lists[OF_NODE_CONFIGS].path = PATH_NODE_CONFIGS;
-	relay_read_lists(lists + N_FIRST_LISTS, N_SUMMARY_LISTS - N_FIRST_LISTS);
-	relay_send("judge-pods");
-	summary = json_pack("{ss so s[] s[] so}", "version", NETCLAIM_VERSION, "daemons",
-		judge_daemons(&lists[OF_DAEMON_SETS], &lists[OF_DAEMON_PODS]), "rollouts",
-		"networks", "pods", receive_pods());
-	if (is_unread(cluster_configs))
-		(void)json_array_append_new(json_object_get(summary, "rollouts"),
-			make_part(RESULT_NOT_CHECKED, "%s", cluster_configs->err.message));
-	if (lists[OF_NODE_CONFIGS].path) {
-		add_lost_fields(summary, cluster_configs->items);
-		add_node_configs(summary, &lists[OF_NODE_CONFIGS], cluster_configs);
-	} else {
-		add_cluster_configs(summary, lists);
-	}
-	json_decref(node_configs.hidden);
-	free(node_configs.first_failure);
+	read_cluster(&r, lists);
+	summary = (struct summary){.daemons = judge_daemons(&r.facts.daemons),
+		.n_nodes = r.facts.daemons.wanted,
+		.n_ready = r.facts.daemons.ready,
+		.unready_nodes =
+			r.facts.daemons.sets.is_read ? json_incref(r.unready_nodes) : NULL,
+		.rollouts = judge_rollouts(&r.facts),
+		.pods = ask_for_pods()};
+	if (needs_node_configs(&r.facts))
+		add_networks_of_nodes(&summary, &r);
+	else
+		add_networks_of_operator(&summary, &r.facts, lists[OF_CLUSTER_CONFIGS].items);
+	reading_fini(&r);
 	relay_lists_fini(lists, N_SUMMARY_LISTS);
 	return summary;
 }
 
-bool summary_has_problem(const json_t *summary)
+void summary_fini(struct summary *summary)
 {
-	return str_equal(text_at(json_object_get(summary, "daemons"), "result"), RESULT_BAD) ||
-	       json_find_by(json_object_get(summary, "rollouts"), "result", RESULT_BAD) ||
-	       json_find_by(json_object_get(summary, "networks"), "result", RESULT_BAD);
+	check_verdict_fini(&summary->daemons.verdict);
+	json_decref(summary->unready_nodes);
+	LIST_FOR_EACH (struct summary_part, rollout, &summary->rollouts)
+		check_verdict_fini(&rollout->verdict);
+	free(summary->rollouts.v);
+	LIST_FOR_EACH (struct summary_network, network, &summary->networks) {
+		free(network->name);
+		check_verdict_fini(&network->part.verdict);
+		json_decref(network->health);
+	}
+	free(summary->networks.v);
+	rec_fini(&rec_summary_pods, &summary->pods);
+}
+
+bool summary_has_problem(const struct summary *summary)
+{
+	enum check_result worst = summary->daemons.verdict.result.v;
+
+	LIST_FOR_EACH (const struct summary_part, rollout, &summary->rollouts)
+		worst = check_result_worse(worst, rollout->verdict.result.v);
+	LIST_FOR_EACH (const struct summary_network, network, &summary->networks)
+		worst = check_result_worse(worst, network->part.verdict.result.v);
+	return worst == CHECK_BAD;
+}
+
+/* --- JSON --------------------------------------------------------------------------------- */
+
+static const char *result_name(const struct summary_part *part)
+{
+	return part->is_in_progress ? HEALTH_IN_PROGRESS
+				    : check_result_names[part->verdict.result.v];
+}
+
+static json_t *encode_part(const struct summary_part *part)
+{
+	return json_pack(
+		"{ss ss}", "result", result_name(part), "message", part->verdict.reason);
+}
+
+static json_t *encode_int(struct rec_int n)
+{
+	return n.set ? json_integer(n.v) : NULL;
+}
+
+json_t *summary_encode(const struct summary *summary)
+{
+	json_t *daemons = encode_part(&summary->daemons), *rollouts = json_array(),
+	       *networks = json_array();
+
+	if (summary->unready_nodes)
+		(void)json_object_update_new(
+			daemons, json_pack("{si si sO}", "nodes", summary->n_nodes, "ready",
+					 summary->n_ready, "notReady", summary->unready_nodes));
+	LIST_FOR_EACH (const struct summary_part, rollout, &summary->rollouts)
+		(void)json_array_append_new(rollouts, encode_part(rollout));
+	LIST_FOR_EACH (const struct summary_network, n, &summary->networks)
+		(void)json_array_append_new(networks,
+			json_pack("{ss ss si si so* so ss* so* sO}", "name", n->name, "result",
+				result_name(&n->part), "selected", n->selected, "offering",
+				n->offering, "freeAddresses", encode_int(n->n_free),
+				"podsWaiting", encode_int(n->n_waiting), "problem",
+				n->part.verdict.reason, "podsFailing", encode_int(n->n_failing),
+				STATUS_HEALTH, n->health));
+	return json_pack("{ss so so so so}", "version", NETCLAIM_VERSION, "daemons", daemons,
+		"rollouts", rollouts, "networks", networks, "pods",
+		rec_encode(&rec_summary_pods, &summary->pods));
 }

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Prints a summary in at most 24 lines, whatever the size of the cluster. What has a problem comes first. */
 #include "common/base/shorten.h"
-#include "common/record/json_member.h"
-#include "statctl/output/results.h"
 #include "statctl/output/table.h"
 #include "statctl/summary/summary.h"
 
@@ -18,60 +16,57 @@ struct network_row {
 	struct rec_int n_free, n_waiting;
 };
 
-static void print_part(const char *label, const json_t *part)
+static bool is_good(const struct summary_part *part)
 {
-	const char *result = text_at(part, "result");
-
-	output_field(label,
-		str_equal(result, RESULT_BAD)    ? TINT_BAD
-		: str_equal(result, RESULT_GOOD) ? TINT_GOOD
-						 : TINT_NONE,
-		"%s%s", str_equal(result, RESULT_NOT_CHECKED) ? "not checked: " : "",
-		text_at(part, "message"));
+	return part->verdict.result.v == CHECK_GOOD;
 }
 
-static void print_rollouts(const json_t *rollouts)
+static void print_part(const char *label, const struct summary_part *part)
+{
+	static const enum tint tints[] = {
+		[CHECK_NOT_MADE] = TINT_NONE, [CHECK_GOOD] = TINT_GOOD, [CHECK_BAD] = TINT_BAD};
+	const enum check_result result = part->verdict.result.v;
+
+	output_field(label, tints[result], "%s%s",
+		result == CHECK_NOT_MADE && !part->is_in_progress ? "not checked: " : "",
+		part->verdict.reason);
+}
+
+static void print_rollouts(const struct summary_parts *rollouts)
 {
 	size_t n = 0;
 
-	for (int is_good = 0; is_good < 2; is_good++)
-		JSON_FOR_EACH (rollout, rollouts)
-			if (str_equal(text_at(rollout, "result"), RESULT_GOOD) == is_good &&
-				n++ < MAX_ROLLOUTS)
+	for (int good = 0; good < 2; good++)
+		LIST_FOR_EACH (const struct summary_part, rollout, rollouts)
+			if (is_good(rollout) == good && n++ < MAX_ROLLOUTS)
 				print_part("rollout", rollout);
 	if (n > MAX_ROLLOUTS)
 		output_field("rollout", TINT_NONE, "and %zu more: see 'kubectl get ndcc'",
 			n - MAX_ROLLOUTS);
 }
 
-/* 0: no node offers it, 1: it has another problem, 2: it has none. */
-static int rank_of(const json_t *network)
+/* 0: it does not work, 1: it has another problem, 2: it has none. */
+static int rank_of(const struct summary_network *network)
 {
-	if (!str_equal(text_at(network, "result"), RESULT_GOOD))
+	if (!is_good(&network->part))
 		return 0;
-	return *text_at(network, "problem") ||
-			       json_integer_value(json_object_get(network, "podsWaiting")) > 0
-		       ? 1
-		       : 2;
+	return network->part.verdict.reason || network->n_waiting.v > 0 ? 1 : 2;
 }
 
-static struct network_row row_of(const json_t *network)
+static struct network_row row_of(const struct summary_network *network)
 {
-	const json_t *n_free = json_object_get(network, "freeAddresses");
+	const char *problem = network->part.verdict.reason;
 
 	return (struct network_row){
-		.name = text_at(network, "name"),
-		.nodes = xasprintf("%d/%d",
-			(int)json_integer_value(json_object_get(network, "offering")),
-			(int)json_integer_value(json_object_get(network, "selected"))),
-		.problem = str_shorten(text_at(network, "problem"), MAX_PROBLEM),
-		.n_free = {json_integer_value(n_free), n_free != NULL},
-		.n_waiting = {json_integer_value(json_object_get(network, "podsWaiting")),
-			true},
+		.name = network->name,
+		.nodes = xasprintf("%d/%d", network->offering, network->selected),
+		.problem = str_shorten(problem ? problem : "", MAX_PROBLEM),
+		.n_free = network->n_free,
+		.n_waiting = network->n_waiting,
 	};
 }
 
-static void print_networks(const json_t *networks)
+static void print_networks(const struct summary *summary)
 {
 	static const struct output_column columns[] = {
 		{.heading = "NETWORK", COLUMN_TEXT(struct network_row, name)},
@@ -83,64 +78,60 @@ static void print_networks(const json_t *networks)
 	struct network_row rows[MAX_NETWORK_ROWS];
 	size_t n = 0;
 
-	if (json_array_size(networks) == 0)
+	if (summary->networks.n == 0)
 		return;
 	for (int rank = 0; rank <= 2; rank++)
-		JSON_FOR_EACH (network, networks)
+		LIST_FOR_EACH (const struct summary_network, network, &summary->networks)
 			if (rank_of(network) == rank && n < MAX_NETWORK_ROWS)
 				rows[n++] = row_of(network);
 	output_blank();
 	output_table_print(
 		&(struct output_table){columns, ARRAY_SIZE(columns), sizeof(*rows), NULL}, rows,
 		n, OUTPUT_TABLE);
-	if (json_array_size(networks) > n)
-		output_line(TINT_NONE, "and %zu more network%s", json_array_size(networks) - n,
-			plural(json_array_size(networks) - n));
+	if (summary->networks.n > n)
+		output_line(TINT_NONE, "and %zu more network%s", summary->networks.n - n,
+			plural(summary->networks.n - n));
 	ARRAY_FOR_EACH (struct network_row, row, rows, n) {
 		free(row->nodes);
 		free(row->problem);
 	}
 }
 
-static void print_pod_problems(const json_t *problems)
+static void print_pod_problems(const struct summary_pods *pods)
 {
-	if (json_array_size(problems) > 0)
+	if (pods->problems.n > 0)
 		output_blank();
-	JSON_FOR_EACH_AT (i, each, problems) {
-		cleanup_free char *problem = str_shorten(text_at(each, "problem"), MAX_PROBLEM);
+	for (size_t i = 0; i < pods->problems.n && i < MAX_PODS; i++) {
+		cleanup_free char *problem =
+			str_shorten(pods->problems.v[i].problem, MAX_PROBLEM);
 
-		if (i < MAX_PODS)
-			output_line(TINT_NONE, "pod %s: %s", text_at(each, "pod"), problem);
+		output_line(TINT_NONE, "pod %s: %s", pods->problems.v[i].pod, problem);
 	}
 }
 
-void summary_print(const json_t *summary)
+void summary_print(const struct summary *summary)
 {
-	const json_t *pods = json_object_get(summary, "pods");
-	const int n_problems = (int)json_integer_value(json_object_get(pods, "withProblems"));
+	const struct summary_pods *pods = &summary->pods;
 	const bool has_problem = summary_has_problem(summary);
 
-	output_line(TINT_HEAD, "netclaim %s in this cluster", text_at(summary, "version"));
-	print_part("daemons", json_object_get(summary, "daemons"));
-	print_rollouts(json_object_get(summary, "rollouts"));
-	if (*text_at(pods, "notChecked"))
-		output_field("pods", TINT_NONE, "not checked: %s", text_at(pods, "notChecked"));
+	output_line(TINT_HEAD, "netclaim " NETCLAIM_VERSION " in this cluster");
+	print_part("daemons", &summary->daemons);
+	print_rollouts(&summary->rollouts);
+	if (pods->not_checked)
+		output_field("pods", TINT_NONE, "not checked: %s", pods->not_checked);
 	else
-		output_field("pods", n_problems ? TINT_BAD : TINT_NONE,
-			"%d with devices, %d with a problem%s",
-			(int)json_integer_value(json_object_get(pods, "withDevices")),
-			n_problems,
-			str_equal(text_at(json_object_get(summary, "daemons"), "result"),
-				RESULT_BAD)
+		output_field("pods", pods->n_with_problems.v ? TINT_BAD : TINT_NONE,
+			"%d with devices, %d with a problem%s", (int)pods->n_with_devices.v,
+			(int)pods->n_with_problems.v,
+			summary->daemons.verdict.result.v == CHECK_BAD
 				? "; nodes where netclaim is not ready may have unreported problems"
 				: "");
-	if (*text_at(pods, "partlyChecked"))
-		output_field("pods", TINT_NONE, "not checked fully: %s",
-			text_at(pods, "partlyChecked"));
-	print_networks(json_object_get(summary, "networks"));
-	print_pod_problems(json_object_get(pods, "problems"));
+	if (pods->partly_checked)
+		output_field("pods", TINT_NONE, "not checked fully: %s", pods->partly_checked);
+	print_networks(summary);
+	print_pod_problems(pods);
 	output_blank();
 	output_line(has_problem ? TINT_BAD : TINT_NONE,
-		"%sFor more: kubectl netclaim networks, pods -A, test, or --node=NODE status",
+		"%sFor more: kubectl netclaim networks, pods -A, explain NAMESPACE/POD, test, or --node=NODE status",
 		has_problem ? "netclaim has a problem. " : "");
 }

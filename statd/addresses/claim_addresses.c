@@ -500,6 +500,11 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 		needed = xasprintf(", the node needs %" PRIu64 " of them as its own addresses or next hops, such as %s",
 			ip_set_count(&of_node), ip_format(of_node.v[0].first, first));
 	answers = taken_describe_answers(taken, pool->address_space, &ranges, search_ms);
+	if (answers && ip_set_count(&ranges) == 1) {
+		(void)err_set(err, ERR_CONFLICT, "%s has no free %s address, because another host has its only one: %s",
+			address_pool_title(pool).s, rec_ip_is_v6(tried) ? "IPv6" : "IPv4", answers);
+		return err_advise(err, "Change the address of that host, or that of the network.");
+	}
 	(void)err_set(err, of_pods.n > 0 ? ERR_BUSY : ERR_CONFLICT,
 		"%s has no free %s address: pods have %" PRIu64 " of them%s%s%s", address_pool_title(pool).s,
 		rec_ip_is_v6(tried) ? "IPv6" : "IPv4", ip_set_count(&of_pods), needed ? needed : "", answers ? ", " : "",

@@ -101,6 +101,16 @@ const struct rec_ip *pool_gateway_of(
 	return is_for_any_pod && best < MATCH_SUBNET ? NULL : gateway;
 }
 
+bool pool_has_gateway(const struct address_pool *pool, const struct ip_prefix *address)
+{
+	const struct address_range *range;
+
+	for (size_t i = 0; (range = range_at(pool, i)); i++)
+		if (range->gateway && ip_address_equal(&range->gateway->prefix, address))
+			return true;
+	return false;
+}
+
 void pool_append_gateways(const struct address_pool *pool, struct ip_set *to)
 {
 	const struct address_range *range;

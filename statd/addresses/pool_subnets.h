@@ -15,6 +15,8 @@ struct ip_prefix pool_subnet_of(
 /* An address has the gateway of its subnet, unless its range names another. NULL: there is none. */
 const struct rec_ip *pool_gateway_of(
 	const struct address_pool *pool, const struct ip_prefix *address);
+/* Whether the address is the gateway of any subnet or range. */
+bool pool_has_gateway(const struct address_pool *pool, const struct ip_prefix *address);
 /* Appends the gateways of all subnets and ranges. The caller sorts the set. */
 void pool_append_gateways(const struct address_pool *pool, struct ip_set *to);
 /* Returns an object whose keys are the pool's subnets and gateways. The caller owns it. */

@@ -121,10 +121,15 @@ void taken_set_proxy(struct taken_addresses *t, const char *mac)
 	t->proxy.at_ms = now_ms();
 }
 
+const char *taken_proxy(const struct taken_addresses *t)
+{
+	return *t->proxy.mac && now_ms() - t->proxy.at_ms <= TAKEN_SKIP_MS ? t->proxy.mac
+									   : NULL;
+}
+
 bool taken_is_by_proxy(const struct taken_addresses *t, const char *address, const char *mac)
 {
-	return strcmp(t->proxy.mac, mac) == 0 && now_ms() - t->proxy.at_ms <= TAKEN_SKIP_MS &&
-	       !taken_node_use(t, address);
+	return str_equal(taken_proxy(t), mac) && !taken_node_use(t, address);
 }
 
 static size_t first_recent(const struct taken_addresses *t, uint64_t max_age_ms)

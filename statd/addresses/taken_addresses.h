@@ -45,6 +45,8 @@ void taken_set_answer(
 size_t taken_count_answers(const struct taken_addresses *t, const char *mac);
 /* Forgets the answers of this host, and ignores its further ones for TAKEN_SKIP_MS. */
 void taken_set_proxy(struct taken_addresses *t, const char *mac);
+/* The MAC address whose answers are ignored at present, or NULL. */
+const char *taken_proxy(const struct taken_addresses *t);
 /* Whether this answer is to be ignored. One for a next hop is not: the proxy may be that router. */
 bool taken_is_by_proxy(const struct taken_addresses *t, const char *address, const char *mac);
 

@@ -125,6 +125,9 @@ void restore_begin(struct statd *s)
 		remembered_load(&s->address_turns.remembered, store_dir_fd(s->store), &err) < 0)
 		LOG(WARN, FIELDS(F("err", err.message)),
 			"cannot read the addresses that commands had; those that do not run now may get others");
+	if (s->options->claims_dir && known_routers_load(&s->watch.known, store_dir_fd(s->store), &err) < 0)
+		LOG(WARN, FIELDS(F("err", err.message)),
+			"cannot read which routers have answered; one that is dead now is not reported");
 	db_begin(s->tables.db);
 	rc = records_read(&s->records, &visitor, s, &err);
 	db_commit(s->tables.db);

@@ -169,7 +169,10 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 	/* these are of a link in a running pod */
 	(void)problem_set(row, PROBLEM_NO_CARRIER, NULL);
 	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
+	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
+	(void)problem_set(row, PROBLEM_ALTERED, NULL);
+	row->is_cut_off = (struct rec_bool){0};
 	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 }
 

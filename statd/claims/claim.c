@@ -15,6 +15,7 @@
 #include "statd/claims/claim_access.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
+#include "statd/claims/failure.h"
 #include "statd/slices/publish.h"
 
 /* --- the object --------------------------------------------------------------------------- */
@@ -213,32 +214,16 @@ static bool has_bond_of(const struct alloc_row *row, const struct alloc_row *mem
 	return config_is_first_member(row->config) && bond_is_same(row->config, member->config);
 }
 
-/* Whether the row is a member of this member's bond, and can carry its traffic. */
-static bool carries_bond_of(const struct alloc_row *row, const struct alloc_row *member)
+/* The reason of a true condition Ready. */
+static const char *ready_reason(const struct alloc_row *row, const struct problem *failure)
 {
-	return bond_is_same(row->config, member->config) && !problem_find(row, PROBLEM_NO_CARRIER) &&
-	       !problem_find(row, PROBLEM_LOST);
-}
-
-/* The problem because of which an attached interface has no traffic, or NULL. A bond goes on while one member has a carrier. */
-static const struct problem *find_outage(const struct alloc_row *row, bool bond_has_carrier, const char **ret_reason)
-{
-	const struct {
-		enum problem_kind kind;
-		bool applies;
-		const char *reason;
-	} outages[] = {
-		{PROBLEM_NO_CARRIER, !bond_has_carrier, "NoCarrier"},
-		{PROBLEM_NO_LEASE, config_withholds_lease(row->config), "NoLease"},
-		{PROBLEM_ROUTER_SILENT, true, "RouterSilent"},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(outages); i++)
-		if (outages[i].applies && problem_find(row, outages[i].kind)) {
-			*ret_reason = outages[i].reason;
-			return problem_find(row, outages[i].kind);
-		}
-	return NULL;
+	return problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"
+	       : problem_find(row, PROBLEM_CONFLICT) ? "AddressConflict"
+	       : problem_find(row, PROBLEM_NOT_RENEWED) || problem_find(row, PROBLEM_NO_LEASE) ? "LeaseLost"
+	       : failure                             ? failure_reason(failure)
+	       : problem_find(row, PROBLEM_FILTER)   ? "FilterOutdated"
+	       : problem_find(row, PROBLEM_OUTDATED) ? "DeviceOutdated"
+						     : "Ready";
 }
 
 /* Only a device with an interface has NetworkReady, which describes that interface in the pod.
@@ -252,8 +237,7 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 	cleanup_free char *notes = problems_describe(row, PROBLEM_IMPAIRED, PROBLEM_INCOMPLETE);
 	const struct problem *lost = problem_find(row, PROBLEM_LOST);
 	const struct problem *restart = problem_find(row, PROBLEM_RESTART_NEEDED);
-	const char *outage_reason = NULL;
-	const struct problem *outage = find_outage(row, working_member != NULL, &outage_reason);
+	const struct problem *failure = row_failure(row, working_member != NULL);
 	json_t *list = json_array();
 
 	if (lost)
@@ -264,14 +248,7 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 	else if (restart)
 		add_row_condition(list, row, "Ready", false, "RestartNeeded", restart->message, &restart->since_ms, now);
 	else
-		add_row_condition(list, row, "Ready", true,
-			problem_find(row, PROBLEM_IMPAIRED)   ? "Impaired"
-			: problem_find(row, PROBLEM_CONFLICT) ? "AddressConflict"
-			: problem_find(row, PROBLEM_NOT_RENEWED) || problem_find(row, PROBLEM_NO_LEASE) ? "LeaseLost"
-			: outage                              ? outage_reason
-			: problem_find(row, PROBLEM_FILTER)   ? "FilterOutdated"
-			: problem_find(row, PROBLEM_OUTDATED) ? "DeviceOutdated"
-							      : "Ready",
+		add_row_condition(list, row, "Ready", true, ready_reason(row, failure),
 			notes         ? notes
 			: row->multus ? "Device is ready, and attached by Multus"
 				      : "Device is ready",
@@ -280,8 +257,8 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 		return list;
 	if (lost)
 		add_row_condition(list, row, "NetworkReady", false, "DeviceLost", failures, &lost->since_ms, now);
-	else if (row->attached_ms.set && outage)
-		add_row_condition(list, row, "NetworkReady", false, outage_reason, outage->message, &outage->since_ms, now);
+	else if (failure && failure_is_outage(row, failure))
+		add_row_condition(list, row, "NetworkReady", false, failure_reason(failure), failure->message, &failure->since_ms, now);
 	else if (row->attached_ms.set)
 		add_row_condition(list, row, "NetworkReady", true, "Attached", of_member ? of_member : "The pod has the interface",
 			&working_ms, now);
@@ -292,6 +269,15 @@ static json_t *conditions_of(const struct alloc_row *row, bool has_interface, co
 		add_row_condition(list, row, "NetworkReady", false, "NotAttached",
 			failures ? failures : "The pod's sandbox has not been made yet", &row->ready_ms, now);
 	return list;
+}
+
+/* The condition is never true: the watch may be off, and cannot see every fault. */
+static void add_failure_condition(json_t *to, const struct alloc_row *row, bool is_carried, int64_t now)
+{
+	const struct problem *failure = row_failure(row, is_carried);
+
+	if (failure)
+		add_row_condition(to, row, "NetworkHealthy", false, failure_reason(failure), failure->message, &failure->since_ms, now);
 }
 
 /* if_name: that which the pod has, or will have. A device on vfio-pci has no interface to read the addresses from, so it has
@@ -348,6 +334,7 @@ static int add_entry(const struct alloc_row *row, const struct alloc_row *shown,
 		return -1;
 	add_problem_kinds(d.data, row);
 	d.conditions = conditions_of(row, if_name != NULL, working_member, now);
+	add_failure_condition(d.conditions, row, working_member != NULL, now);
 	d.network_data = network_data(shown, if_name);
 	(void)json_array_append_new(list, rec_encode(&rec_claim_device_status, &d));
 	json_decref(d.data);
@@ -367,7 +354,7 @@ int claim_status_entries(const struct alloc_row *const *rows, size_t n, const ch
 		for (size_t k = 0; k < n; k++) {
 			if (has_bond_of(rows[k], rows[i]))
 				shown = rows[k];
-			if (carries_bond_of(rows[k], rows[i]) &&
+			if (row_carries_bond_of(rows[k], rows[i]) &&
 				(!working_member || rows[k]->carrier_ms.v < working_member->carrier_ms.v))
 				working_member = rows[k];
 		}

@@ -711,6 +711,17 @@ json_t *config_long_form(const json_t *root)
 	return src.root;
 }
 
+json_t *config_settings(const struct node_config *config)
+{
+	json_t *spec = rec_encode(config_spec_table(), &config->spec);
+
+	for (size_t i = 0; i < config->spec.networks.n; i++)
+		settings_hide_ipam(json_array_get(json_object_get(spec, "networks"), i));
+	for (size_t i = 0; i < config->spec.address_pools.pools.n; i++)
+		settings_hide_ipam(json_array_get(json_object_get(spec, "addressPools"), i));
+	return spec;
+}
+
 /* The configuration with this name, if it is the only one; NULL otherwise. */
 static const struct manifest_object *find_named(const struct manifest *m, const char *node_name)
 {

@@ -80,6 +80,10 @@ int config_parse(const char *name, const struct buf *text, const char *node_name
 	struct node_config *ret, struct err *err);
 void config_fini(struct node_config *config);
 
+/* The spec with its defaults, and with its networks in both forms, for comparing. As in network_settings(), a hash replaces
+ * the settings of an IPAM plugin. The caller owns the result. */
+json_t *config_settings(const struct node_config *config);
+
 /* Borrowed; NULL: the manager is not enabled. */
 json_t *config_section(const struct node_config *config, const struct manager_type *manager);
 /* The same, enabled or not; NULL: there is none. */

@@ -347,14 +347,20 @@ RECORD(rec_network, struct network, "a network", check_network,
 _Static_assert(
 	offsetof(struct network, pool) == 0, "POOL_SHARED_FIELDS has the offsets of a pool");
 
-json_t *network_settings(const struct network *n)
+void settings_hide_ipam(json_t *settings)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];
-	json_t *settings = rec_encode(&rec_network, n);
 	cleanup_free char *ipam = json_canonical(json_object_get(settings, "ipam"));
 
-	if (n->addresses.ipam)
+	if (json_object_get(settings, "ipam"))
 		(void)json_object_set_new(settings, "ipam",
 			json_sprintf("%04x", (uint16_t)siphash24(key, ipam, strlen(ipam))));
+}
+
+json_t *network_settings(const struct network *n)
+{
+	json_t *settings = rec_encode(&rec_network, n);
+
+	settings_hide_ipam(settings);
 	return settings;
 }

@@ -113,11 +113,20 @@ const char *network_published_name(const struct network *n)
 	return n->pool.vf_pool ? n->pool.vf_pool : n->name;
 }
 
+static bool lack_is_of_vf_count(const struct lack *lack)
+{
+	return str_equal(lack->code, LACK_TOO_FEW_VFS) ||
+	       str_equal(lack->code, LACK_OTHER_VF_COUNT);
+}
+
 char *networks_describe_lack(const struct network_list *networks, const struct lack *lack)
 {
 	const struct network *n =
 		lack->entry && lack->cause ? LIST_FIND(networks, name, lack->entry) : NULL;
 
+	LIST_FOR_EACH (const struct network, other, networks)
+		if (lack_is_of_vf_count(lack) && network_has_entry(other, lack->entry))
+			return vf_division_explain(networks, other, lack->message);
 	if (!n || n->type.v >= NETWORK_SRIOV)
 		return xstrdup(lack->message);
 	return xasprintf("network %s: %s", n->name, lack->cause);

@@ -85,5 +85,7 @@ bool network_has_entry(const struct network *n, const char *entry);
 /* The network's fields, for comparing and showing. The settings of an IPAM plugin may have a password, so a hash replaces them.
  * The caller owns the result. */
 json_t *network_settings(const struct network *n);
+/* Makes that replacement in an encoded network or address pool. */
+void settings_hide_ipam(json_t *settings);
 /* The message of a manager's lack, with "network lan" where the manager says "group lan". The caller's. */
 char *networks_describe_lack(const struct network_list *networks, const struct lack *lack);

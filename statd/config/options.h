@@ -17,6 +17,10 @@
 #define WITHDRAW_AFTER_S     30
 #define WITHDRAW_AFTER_MAX_S 3600
 
+/* A fault is then reported within two minutes, with the time that statd takes to confirm it. */
+#define WATCH_INTERVAL_S     90
+#define WATCH_INTERVAL_MAX_S 86400
+
 struct statd_options {
 	struct daemon_options base;
 	const char *config;     /* NULL: read it from the API server */
@@ -34,6 +38,7 @@ struct statd_options {
 	int64_t prepare_wait_s; /* the longest wait of a prepare for what is on its way */
 	int64_t status_delay_ms; /* how long the status of a claim waits for the pod's sandbox */
 	int64_t withdraw_after_s; /* how long a front may be away before devices are not offered; 0: for ever */
+	int64_t watch_interval_ms; /* between two looks at a running pod; 0: the watch is off */
 	bool wait_for_status; /* answer a prepare after the claim's status is written */
 	const char *manager_group, *front_group, *query_group;
 	const char *metrics_address; /* NULL: no metrics are served */

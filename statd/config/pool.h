@@ -52,6 +52,7 @@ struct pool {
 	struct strlist dns_servers;       /* of commands */
 	struct packet_filter packets;
 	struct rec_bool anti_spoofing, mac_spoof_check;
+	struct rec_bool watch;
 	int64_t packets_hash; /* no field: packet_filter_hash(), once the configuration is read */
 	bool is_network;      /* no field: it stands for an entry of spec.networks */
 };
@@ -100,7 +101,11 @@ extern const struct rec_desc rec_pool;
 		"advertisements or DHCP offers. The default is `false`."), \
 	REC_BOOL(struct pool, mac_spoof_check, "macSpoofCheck", REC_OPTIONAL, \
 		"With `true`, a device sends only from its own MAC address, but with any IP address. The " \
-		"default is `false`.")
+		"default is `false`."), \
+	REC_BOOL(struct pool, watch, "watch", REC_OPTIONAL, \
+		"With `false`, the node does not check running pods again and again. It then notices no silent " \
+		"router, no address that another host takes later, and no removed address or filter. The " \
+		"default is `true`.")
 /* GUARDS_*, or 0 if the pool allows any source. pool may be NULL. */
 int pool_guards(const struct pool *pool);
 int check_memlock(const char *text, struct err *err);

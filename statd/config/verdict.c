@@ -5,6 +5,7 @@
 
 #include "common/base/shorten.h"
 #include "common/base/util.h"
+#include "common/kube/objects/network_health.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 
@@ -48,6 +49,8 @@ static json_t *make_addresses_condition(const struct verdict *v, const json_t *p
 		(void)json_object_set(condition, CONDITION_SUBNETS, v->wanted);
 		(void)json_object_set(condition, CONDITION_WAITING, v->waiting);
 	}
+	if (v->other_hosts)
+		(void)json_object_set(condition, CONDITION_OTHER_HOSTS, v->other_hosts);
 	return condition;
 }
 
@@ -87,6 +90,24 @@ static json_t *make_networks_condition(const struct verdict *v, const json_t *pr
 	return condition;
 }
 
+/* NULL while no pod fails. */
+static json_t *make_health_condition(const struct verdict *v, const json_t *present, int64_t now_ms)
+{
+	cleanup_strlist struct strlist messages = {0};
+	cleanup_free char *message = NULL;
+	json_t *condition;
+
+	if (json_array_size(v->failures) == 0)
+		return v->failures ? NULL : json_deep_copy(find_condition(present, CONDITION_HEALTHY));
+	JSON_FOR_EACH (failure, v->failures)
+		strlist_add_once(&messages, text_at(failure, "message"));
+	message = strlist_join(&messages, "; ");
+	condition = make_condition(v, present, CONDITION_HEALTHY, NULL,
+		failure_cause_find(text_at(json_array_get(v->failures, 0), "cause"))->reason, message, now_ms);
+	(void)json_object_set(condition, CONDITION_FAILURES, v->failures);
+	return condition;
+}
+
 /* Returns NULL unless the spec itself is the cause. A daemon that restarts, or a node that shuts down, must not fail a deployment. */
 static json_t *make_stalled_condition(const struct verdict *v, const json_t *status, const json_t *present, int64_t now_ms)
 {
@@ -118,6 +139,9 @@ static const struct {
 	{CONDITION_ACCEPTED, CONDITION_FIELDS},
 	{"Applied", CONDITION_LACKS},
 	{CONDITION_ACCEPTED, STATUS_LAST_GOOD},
+	{CONDITION_ADDRESSES, CONDITION_OTHER_HOSTS},
+	{CONDITION_HEALTHY, CONDITION_FAILURES},
+	{CONDITION_ACCEPTED, CONDITION_ROUTERS},
 };
 
 static const json_t *owner_of_member(const json_t *status, size_t i)
@@ -143,6 +167,9 @@ void verdict_fini(struct verdict *v)
 	json_decref(v->in_use);
 	json_decref(v->wanted);
 	json_decref(v->waiting);
+	json_decref(v->other_hosts);
+	json_decref(v->failures);
+	json_decref(v->routers);
 	json_decref(v->networks);
 	json_decref(v->settings_ids);
 }
@@ -171,6 +198,8 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 		(void)json_object_set(json_array_get(conditions, 0), CONDITION_FIELDS, v->fields);
 	if (v->last_good && strlen(text_at(v->last_good, SAVED_SPEC)) <= MAX_SAVED_SPEC)
 		(void)json_object_set(json_array_get(conditions, 0), STATUS_LAST_GOOD, v->last_good);
+	if (v->routers)
+		(void)json_object_set(json_array_get(conditions, 0), CONDITION_ROUTERS, v->routers);
 	if (!v->refused && json_array_size(v->lacks) > 0)
 		(void)json_object_set(json_array_get(conditions, 1), CONDITION_LACKS, v->lacks);
 	if (v->overlap)
@@ -184,6 +213,7 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
 	(void)json_array_append_new(conditions, make_networks_condition(v, present, now_ms));
+	(void)json_array_append_new(conditions, make_health_condition(v, present, now_ms));
 	(void)json_array_append_new(conditions, make_stalled_condition(v, status, present, now_ms));
 	for (size_t i = 0; i < ARRAY_SIZE(optional_members); i++)
 		if (v->omitted & 1u << i)

@@ -11,7 +11,8 @@
  * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
  * So is PoolsHaveDevices, while a pool takes no device of the node. NetworksOffered lists the node's networks.
  * For the operator the status also lists the addresses in use, and if it divides ranges of the node, the condition
- * PodsHaveAddresses reports whether a pod waits for one. Stalled, which Flux and Helm read, is present and true
+ * PodsHaveAddresses reports whether a pod waits for one. NetworksHealthy is present and false while the networks of
+ * running pods fail; it affects no other condition. Stalled, which Flux and Helm read, is present and true
  * while the spec cannot be applied without an administrator.
  *
  * Pure functions of records.
@@ -45,7 +46,10 @@ struct verdict {
 	 * divides no ranges of this node. */
 	json_t *wanted;
 	json_t *waiting;          /* address pool -> the number of these pods */
-	uint64_t wanted_until_ms; /* now_ms() at which they must be judged again; 0: no pod waits */
+	uint64_t wanted_until_ms; /* now_ms() at which they, or the failures, must be judged again; 0: never */
+	json_t *other_hosts;      /* CONDITION_OTHER_HOSTS; NULL: there are none */
+	json_t *failures;         /* CONDITION_FAILURES; NULL: the status keeps what it has */
+	json_t *routers;          /* CONDITION_ROUTERS; NULL: there are none */
 	json_t *networks;         /* name -> why it is not offered, or null; NULL: not known yet */
 	uint32_t devices_id;      /* a hash of the settings that decide which devices the pools have */
 	json_t *settings_ids;     /* network -> a hash of the settings of its pods, as text */

@@ -116,6 +116,28 @@ static void place_counts(
 	share->any_count = share->has_all || (n_counted == 0 && stated == 0);
 }
 
+char *vf_division_explain(
+	const struct network_list *networks, const struct network *network, const char *message)
+{
+	cleanup_free char *port =
+		network_has_functions(network) ? vf_port_of(network->parent) : NULL;
+	const struct network *without_count = NULL;
+	size_t n_shares = 0;
+
+	LIST_FOR_EACH (const struct network, other, networks) {
+		if (!port || !has_share_of(networks, other, port))
+			continue;
+		n_shares++;
+		if (!other->count.set && !strchr(other->parent, '#'))
+			without_count = other;
+	}
+	if (n_shares < 2 || !without_count)
+		return xstrdup(message);
+	return xasprintf(
+		"%s. Network %s has no count, so it takes %d of the port's VFs for itself: give all networks of the port the same vfPool, or each a count",
+		message, without_count->name, DEFAULT_VFS);
+}
+
 int vf_division_find(const struct network_list *networks, const struct network *network,
 	struct vf_share *ret, const char **ret_field, struct err *err)
 {

@@ -29,6 +29,11 @@ int vf_range_parse(const char *parent, struct vf_range *ret);
 /* The parent without its range, and with a PCI address as the kernel writes it. The caller frees the result. */
 char *vf_port_of(const char *parent);
 
+/* Returns a message about the number of VFs on the network's port, with an explanation if the default count of a network is
+ * part of that number. The caller frees the result. */
+char *vf_division_explain(const struct network_list *networks, const struct network *network,
+	const char *message);
+
 /* network is an element of networks that has VFs. After a failure, *ret_field is its field that err is about. */
 int vf_division_find(const struct network_list *networks, const struct network *network,
 	struct vf_share *ret, const char **ret_field, struct err *err);

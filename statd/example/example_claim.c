@@ -55,6 +55,13 @@ static void make_row(const struct example_claim *e, struct plan *plan, struct al
 	plan_row(plan, item, ret);
 }
 
+static void move_to_other_port(struct device *device)
+{
+	if (device->part_of)
+		str_replace(&device->part_of, "other-port");
+	free(take_ptr(device->mac));
+}
+
 /* Makes the plan of a node that has only this pool and this device, or two such devices for a bond. */
 static int try_claim(
 	const struct example_claim *e, char *namespace, struct alloc_row *ret, struct err *err)
@@ -94,11 +101,11 @@ static int try_claim(
 			.manager = xstrdup(e->manager->name),
 			.device = xcalloc(1, sizeof(*row.device))};
 
-		rec_copy(&rec_device, row.device, e->device);
+		rec_copy(&rec_device, row.device, i > 0 && e->partner ? e->partner : e->device);
 		row.device->allow_multiple.v = false; /* a share has the same parameters */
 		free(take_ptr(row.device->capacity));
-		if (i > 0 && row.device->part_of && !e->has_one_port)
-			str_replace(&row.device->part_of, "other-port");
+		if (i > 0 && !e->partner)
+			move_to_other_port(row.device);
 		(void)json_array_append_new(
 			results, json_pack("{ss ss ss ss}", "request", name, "driver", name,
 					 "pool", name, "device", row.name));

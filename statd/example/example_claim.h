@@ -17,7 +17,8 @@ struct example_claim {
 	bool may_bring_addresses;
 	const char *
 		annotation; /* of Multus, with one entry of the name EXAMPLE_DEFINITION; may be NULL */
-	bool has_one_port; /* the pool's devices are known to be VFs of one port */
+	/* The second member, if the pool makes a bond. NULL: a copy of device, on another port. */
+	const struct device *partner;
 };
 
 /* Fails if the node would refuse the claim. One namespace that the pool's limits allow is enough: others may be meant to

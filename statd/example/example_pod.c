@@ -25,6 +25,8 @@ struct example_pod {
 	bool has_anti_spoofing;
 	bool has_own_mtu; /* the user wrote the MTU as the network's field mtu */
 	enum example_step step;
+	struct example_outcome outcome; /* without its result and texts */
+	char *untried;
 	int fds[2]; /* the namespace, and a rtnetlink socket in it */
 	struct rpc_pending *call;
 	example_done *done;
@@ -33,16 +35,22 @@ struct example_pod {
 
 /* --- the device --------------------------------------------------------------------------- */
 
+static const struct pool *pool_of_example(const struct example_node *node, const char *name)
+{
+	return pool_find(&node->config->spec.pools, name);
+}
+
 /* The first one, or the first free one, whose link is on the host. NULL if the network has none. */
 static const struct device_row *find_device(
-	const struct example_node *node, const struct network *network, bool prefers_free)
+	const struct example_node *node, const char *name, bool prefers_free)
 {
+	const char *published = pool_published_name(pool_of_example(node, name));
 	const struct device_row *first = NULL;
 
 	TABLE_FOR_EACH (at, node->tables->devices) {
 		const struct device_row *row = device_row_of(at);
 
-		if (!str_equal(row->pool, network_published_name(network)))
+		if (!str_equal(row->pool, published))
 			continue;
 		if (!prefers_free || !table_index_first(node->tables->allocations,
 					     ALLOC_BY_DEVICE, row->name))
@@ -52,63 +60,77 @@ static const struct device_row *find_device(
 	return first;
 }
 
-static bool has_one_port(const struct example_node *node, const struct device_row *device)
+/* A claim for a bond asks for different ports if it can. NULL: the pool has no other device. */
+static const struct device *find_partner(
+	const struct example_node *node, const struct device_row *device)
 {
+	const struct device *partner = NULL;
+
 	TABLE_FOR_EACH (at, node->tables->devices) {
 		const struct device_row *row = device_row_of(at);
 
-		if (str_equal(row->pool, device->pool) &&
-			!str_equal(row->device->part_of, device->device->part_of))
-			return false;
+		if (row == device || !str_equal(row->pool, device->pool))
+			continue;
+		if (!str_equal(row->device->part_of, device->device->part_of))
+			return row->device;
+		partner = partner ? partner : row->device;
 	}
-	return true;
+	return partner;
 }
 
-static int plan_example(const struct example_node *node, const struct network *network,
+static int plan_example(const struct example_node *node, const char *name,
 	const struct device_row *device, struct alloc_row *ret, struct err *err)
 {
-	const struct node_config_spec *spec = &node->config->spec;
-	const struct example_claim claim = {spec, pool_find(&spec->pools, network->name),
-		manager_type_parse(device->manager), device->device, true, NULL,
-		has_one_port(node, device)};
+	const struct example_claim claim = {.spec = &node->config->spec,
+		.pool = pool_of_example(node, name),
+		.manager = manager_type_parse(device->manager),
+		.device = device->device,
+		.may_bring_addresses = true,
+		.partner = find_partner(node, device)};
 
 	return example_claim_plan(&claim, ret, err);
 }
 
 /* The attributes have the parent's name and MTU. They stay the same while a pod has the device. */
-uint64_t example_pod_inputs(const struct example_node *node, const struct network *network)
+uint64_t example_pod_inputs(const struct example_node *node, const char *name)
 {
-	const struct device_row *device = find_device(node, network, false);
+	const struct network *network = LIST_FIND(&node->config->spec.networks, name, name);
+	const struct device_row *device = find_device(node, name, false);
 	json_auto_t *inputs = NULL;
 	struct alloc_row row = {0};
 	struct err err;
 
 	if (!device)
 		return 0;
-	inputs = json_pack("[o o* o]", rec_encode(&rec_network, network),
+	inputs = json_pack("[o* o* o]", network ? rec_encode(&rec_network, network) : NULL,
 		device->device->attributes ? packed_open(device->device->attributes) : NULL,
-		plan_example(node, network, device, &row, &err) < 0
+		plan_example(node, name, device, &row, &err) < 0
 			? json_string(err.message)
 			: rec_encode(&rec_device_config, row.config));
 	rec_fini(&rec_alloc_row, &row);
 	return json_hash(inputs);
 }
 
-const char *example_pod_fault(const struct example_node *node, const struct network *network)
+const char *example_device_fault(const struct device_row *device)
 {
-	const char *first = NULL;
+	LIST_FOR_EACH (const struct device_fault, fault, &device->faults)
+		if (fault->effect.v != TAINT_NONE)
+			return fault->message;
+	return NULL;
+}
+
+const char *example_pod_fault(const struct example_node *node, const char *name)
+{
+	const char *published = pool_published_name(pool_of_example(node, name)), *first = NULL;
 
 	TABLE_FOR_EACH (at, node->tables->devices) {
 		const struct device_row *row = device_row_of(at);
-		const char *fault = NULL;
 
-		if (!str_equal(row->pool, network_published_name(network)))
+		if (!str_equal(row->pool, published))
 			continue;
-		LIST_FOR_EACH (const struct device_fault, each, &row->faults)
-			fault = !fault && each->effect.v != TAINT_NONE ? each->message : fault;
-		if (!fault)
+		if (!example_device_fault(row))
 			return NULL;
-		first = first ? first : fault;
+		first = first ? first : example_device_fault(row);
 	}
 	return first;
 }
@@ -126,8 +148,8 @@ static char *describe_failure(const struct example_pod *p, const struct err *err
 		cause + (str_has_prefix(cause, "parameters.") ? strlen("parameters.") : 0);
 
 	if (p->has_own_mtu && str_has_prefix(path, mtu))
-		return xasprintf("no pod can start: mtu%s", path + strlen(mtu));
-	return xasprintf("no pod can start: %s%s",
+		return xasprintf(EXAMPLE_FAILURE "mtu%s", path + strlen(mtu));
+	return xasprintf(EXAMPLE_FAILURE "%s%s",
 		str_has_prefix(path, "interface.") || path != cause ? "parameters." : "", path);
 }
 
@@ -137,13 +159,18 @@ static void end_example(
 	cleanup_free char *why = result == EXAMPLE_FAILS ? describe_failure(p, err)
 				 : err                   ? xstrdup(err->message)
 							 : NULL;
+	cleanup_free char *untried = take_ptr(p->untried);
+	struct example_outcome outcome = p->outcome;
 	example_done *done = p->done;
 	void *ctx = p->ctx;
 
 	if (why)
 		str_sanitize(why);
 	example_pod_cancel(p);
-	done(ctx, result, why);
+	outcome.result = result;
+	outcome.why = why;
+	outcome.untried = untried;
+	done(ctx, &outcome);
 }
 
 void example_pod_cancel(struct example_pod *p)
@@ -156,6 +183,7 @@ void example_pod_cancel(struct example_pod *p)
 	close_fd(&p->fds[1]);
 	rec_fini(&rec_alloc_row, &p->row);
 	rec_fini(&rec_packet_filter, &p->packets);
+	free(p->untried);
 	free(p);
 }
 
@@ -167,6 +195,17 @@ static struct rpc_conn *conn_of_step(const struct example_pod *p)
 {
 	return p->node.conn(
 		p->node.ctx, p->step == TRY_LINK || p->step == TRY_UP ? p->manager : NULL);
+}
+
+/* If a DHCP server, a plugin or the claim provides addresses, the routes that need them cannot be tried. */
+static bool has_all_addresses(const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+
+	if (config_has_origin(config, ORIGIN_DHCP) || config_has_origin(config, ORIGIN_PLUGIN))
+		return true; /* it is the row of a running pod */
+	return options->addresses.n > 0 && options->addressing.v != ADDRESSING_DHCP &&
+	       (!options->address_pool || config_has_origin(config, ORIGIN_RANGE));
 }
 
 static void on_step_done(void *ctx, const struct err *err, const void *result, int *fds)
@@ -184,9 +223,15 @@ static void on_step_done(void *ctx, const struct err *err, const void *result, i
 	}
 	if (p->step <= TRY_SOCKET)
 		p->fds[p->step] = take_fd(&fds[0]);
-	p->step = p->step == TRY_LINK && !((const struct device_try_result *)result)->has_link.v
-			  ? TRY_END
-			  : p->step + 1;
+	if (p->step == TRY_LINK) {
+		const struct device_try_result *tried = result;
+
+		p->untried = xstrdup_opt(tried->untried);
+		p->outcome.has_device = true;
+		p->outcome.has_link = tried->has_link.v;
+		p->outcome.has_routes = tried->has_link.v && has_all_addresses(p->row.config);
+	}
+	p->step = p->step == TRY_LINK && !p->outcome.has_link ? TRY_END : p->step + 1;
 	take_step(p);
 }
 
@@ -220,15 +265,6 @@ static void try_filter(struct example_pod *p, const char *if_name)
 		call_peer(p, API_NETNS_FILTER, &request);
 	strlist_fini(&request.links);
 	strlist_fini(&request.addresses);
-}
-
-/* If a DHCP server, a plugin or the claim provides addresses, the routes that need them cannot be tried. */
-static bool has_all_addresses(const struct device_config *config)
-{
-	const struct interface_options *options = config_interface(config);
-
-	return options->addresses.n > 0 && options->addressing.v != ADDRESSING_DHCP &&
-	       (!options->address_pool || config_has_origin(config, ORIGIN_RANGE));
 }
 
 static void try_link(struct example_pod *p, const char *if_name)
@@ -307,25 +343,50 @@ static void take_step(struct example_pod *p)
 
 /* --- the start ---------------------------------------------------------------------------- */
 
-void example_pod_start(const struct example_node *node, const struct network *network,
-	example_done *done, void *ctx, struct example_pod **ret)
+static struct example_pod *new_example(const struct example_node *node, const char *name,
+	const char *manager, example_done *done, void *ctx)
 {
-	const struct device_row *device = find_device(node, network, true);
-	const struct pool *pool = pool_find(&node->config->spec.pools, network->name);
+	const struct network *network = LIST_FIND(&node->config->spec.networks, name, name);
+	const struct pool *pool = pool_of_example(node, name);
 	struct example_pod *p = NEW(struct example_pod, .node = *node,
-		.manager = manager_type_parse(device->manager),
+		.manager = manager_type_parse(manager),
 		.has_anti_spoofing = pool_guards(pool) != 0,
-		.has_own_mtu = !config_interface(network->pool.parameters)->mtu.set,
+		.has_own_mtu = network && !config_interface(network->pool.parameters)->mtu.set,
 		.fds = {-1, -1}, .done = done, .ctx = ctx);
-	struct err err;
 
-	*ret = p;
 	rec_copy(&rec_packet_filter, &p->packets, &pool->packets);
-	if (plan_example(node, network, device, &p->row, &err) < 0) {
-		end_example(p, EXAMPLE_FAILS, &err);
-		return;
-	}
+	return p;
+}
+
+static void take_first_step(struct example_pod *p)
+{
+	p->outcome.has_claim = true;
 	if (!if_name_to_try(p))
 		p->step = TRY_END;
 	take_step(p);
+}
+
+void example_pod_start(const struct example_node *node, const char *name, example_done *done,
+	void *ctx, struct example_pod **ret)
+{
+	const struct device_row *device = find_device(node, name, true);
+	struct example_pod *p = new_example(node, name, device->manager, done, ctx);
+	struct err err;
+
+	*ret = p;
+	if (plan_example(node, name, device, &p->row, &err) < 0)
+		end_example(p, EXAMPLE_FAILS, &err);
+	else
+		take_first_step(p);
+}
+
+void example_pod_start_row(const struct example_node *node, const struct alloc_row *row,
+	example_done *done, void *ctx, struct example_pod **ret)
+{
+	struct example_pod *p = new_example(node, row->logical_pool, row->manager, done, ctx);
+
+	*ret = p;
+	rec_copy(&rec_alloc_row, &p->row, row);
+	p->has_own_mtu &= !strlist_has(&learnt_of(row->config)->pinned, "interface.mtu");
+	take_first_step(p);
 }

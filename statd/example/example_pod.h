@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Finds out whether a pod of a network could start on this node, without giving it a device.
+ * Finds out whether a pod of a network or pool could start on this node, without giving it a device.
  *
  *	plan the claim ─▶ new namespace ─▶ filter ─▶ device.try ─▶ sysctls ─▶ antiSpoofing ─▶ device.try, up
  *
@@ -25,24 +25,43 @@ struct example_node {
 	void *ctx;
 };
 
+#define EXAMPLE_FAILURE "no pod can start: " /* begins the reason of EXAMPLE_FAILS */
+
 enum example_result {
 	EXAMPLE_STARTS,
 	EXAMPLE_FAILS,
 	EXAMPLE_UNKNOWN, /* a daemon has not answered, or could not make the namespace */
 };
-/* why is NULL for EXAMPLE_STARTS, and borrowed. */
-typedef void example_done(void *ctx, enum example_result result, const char *why);
+/* How far an example has come. The texts are borrowed. */
+struct example_outcome {
+	enum example_result result;
+	const char *why; /* NULL for EXAMPLE_STARTS */
+	const char *
+		untried; /* why a real pod could fail all the same, according to a manager that plans; or NULL */
+	bool has_claim;  /* its claim was accepted */
+	bool has_device; /* the manager has accepted the device with these settings */
+	bool has_link;   /* a stand-in has taken the link's settings, filters and sysctls */
+	bool has_routes; /* and also its addresses, routes, rules and neighbors */
+};
+typedef void example_done(void *ctx, const struct example_outcome *outcome);
 
-/* A hash of what the result depends on, apart from the kernel's features. 0: the network has no device on this node. */
-uint64_t example_pod_inputs(const struct example_node *node, const struct network *network);
+/* Each `name` is that of a network or pool in the node's configuration. */
 
-/* Why the scheduler would use none of the network's devices, or NULL. Borrowed from the tables. */
-const char *example_pod_fault(const struct example_node *node, const struct network *network);
+/* A hash of what the result depends on, apart from the kernel's features. 0: it has no device on this node. */
+uint64_t example_pod_inputs(const struct example_node *node, const char *name);
 
-/* The network must have a device. done is called once, possibly before this function returns. *ret is set before that, and
+/* Why the scheduler would use none of its devices, or NULL. Borrowed from the tables. */
+const char *example_pod_fault(const struct example_node *node, const char *name);
+/* The same of one device. */
+const char *example_device_fault(const struct device_row *device);
+
+/* It must have a device. done is called once, possibly before this function returns. *ret is set before that, and
  * is valid until then. */
 struct example_pod;
-void example_pod_start(const struct example_node *node, const struct network *network,
+void example_pod_start(const struct example_node *node, const char *name, example_done *done,
+	void *ctx, struct example_pod **ret);
+/* The same for an allocation that is planned already. Its pool must exist. */
+void example_pod_start_row(const struct example_node *node, const struct alloc_row *row,
 	example_done *done, void *ctx, struct example_pod **ret);
 /* Frees the example without calling done. example may be NULL. */
 void example_pod_cancel(struct example_pod *example);

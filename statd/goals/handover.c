@@ -77,9 +77,10 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 				F("err", v->error)),
 			"failed to restore allocated device");
 	}
-	if (row.unfinished.v)
+	if (row.unfinished.v || row.is_cut_off.set)
 		(void)settle_soon(s, row.claim_uid);
-	else if (row_needs_repair(&row) || problem_find(&row, PROBLEM_IMPAIRED))
+	if (!row.unfinished.v &&
+		(row_needs_repair(&row) || problem_find(&row, PROBLEM_IMPAIRED)))
 		settle_suspect(s, row.claim_uid,
 			key); /* its manager may find nothing wrong any more */
 	(void)row_put(s, &row);

@@ -3,36 +3,8 @@
 
 #include "common/base/log.h"
 #include "statd/allocations/addresses.h"
-#include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_after_boot.h"
 #include "statd/plan/claim_outdated.h"
-
-static bool is_from_boot(const struct plan_item *item)
-{
-	return item->reuse && row_is_from_boot(item->reuse);
-}
-
-/* If its pool is gone, only the row knows the device's parameters and whether it needs a filter. */
-static bool can_plan_anew(const struct statd *s, const struct plan *plan)
-{
-	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items) {
-		const char *pool = item->reuse ? item->reuse->logical_pool : NULL;
-
-		if (pool && *pool && !pool_of_row(&s->config.spec, item->reuse))
-			return false;
-	}
-	return true;
-}
-
-/* A device that is planned anew joins the first pool that selects it, which must be its old one. */
-static bool stays_in_pool(const struct statd *s, const struct plan_item *item)
-{
-	const struct alloc_row *row = item->reuse;
-	const struct pool *pool = pool_resolve(&s->config.spec.pools, item->manager,
-		device_row_get(&s->tables, row->device_name)->device, NULL);
-
-	return !row->logical_pool || !*row->logical_pool ||
-	       pools_have_same_devices(pool, pool_of_row(&s->config.spec, row));
-}
 
 static char *why_address_is_lost(const struct statd *s, const struct alloc_row *row)
 {
@@ -61,60 +33,24 @@ static char *why_address_is_taken(const struct statd *s, const struct alloc_row 
 	return NULL;
 }
 
-/* Why the device cannot be set up as before the boot; NULL if it can. Parents are not compared: the
- * manager always takes the present one. anew: what a new pod would get, or NULL if that is unknown. */
-static char *why_planned_anew(
-	const struct statd *s, const struct alloc_row *row, const struct plan_item *anew)
+static char *why_address_is_gone(void *ctx, const struct alloc_row *row)
 {
-	char *why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
+	char *why = why_address_is_lost(ctx, row);
 
-	if (!why)
-		why = why_address_is_lost(s, row);
-	if (!why)
-		why = why_address_is_taken(s, row);
-	if (!why && anew)
-		why = row_outdated_link(&s->tables, row);
-	if (!why && anew)
-		why = row_outdated_parameter(&s->config, row, anew);
-	return why;
+	return why ? why : why_address_is_taken(ctx, row);
 }
 
-static void make_stale(
-	struct statd *s, struct plan *plan, const struct alloc_row *row, const char *why)
+static void report_stale(
+	void *ctx, const struct plan *plan, const struct alloc_row *row, const char *why)
 {
 	cleanup_free char *note = xasprintf(
 		"after the node's reboot, device %s is set up as for a new pod and may get another address: %s",
 		row->device_name, why);
-	cleanup_buf struct buf key = BUF_INIT;
+	struct statd *s = ctx;
 
-	strlist_add(&plan->stale, row_key(row, &key));
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", plan->pod_uid)), "%s", note);
 	event_pod(&s->events, row->claim_namespace, plan->pod_name, plan->pod_uid,
 		EVENT_PLANNED_ANEW, note);
-}
-
-static int review_items(
-	struct statd *s, struct plan *plan, const struct plan *anew, struct err *err)
-{
-	for (size_t i = 0; i < plan->n_items; i++) {
-		const struct plan_item *item = &plan->items[i];
-		cleanup_free char *why = NULL;
-
-		if (is_from_boot(item))
-			why = why_planned_anew(
-				s, item->reuse, anew->n_items ? &anew->items[i] : NULL);
-		if (!why)
-			continue;
-		if (!stays_in_pool(s, item))
-			return err_set(err, ERR_INVALID,
-				"device %s cannot be set up as before the node's reboot, because %s. It has also left %s, so create the pod again",
-				item->reuse->device_name, why,
-				pool_title_by_name(
-					&s->config.spec.pools, item->reuse->logical_pool)
-					.s);
-		make_stale(s, plan, item->reuse, why);
-	}
-	return 0;
 }
 
 void refusal_after_boot(struct statd *s, const char *claim_uid, struct err *err)
@@ -150,23 +86,13 @@ void refusal_after_boot(struct statd *s, const char *claim_uid, struct err *err)
 int plan_review_after_boot(
 	struct statd *s, const struct plan_rules *rules, struct plan *plan, struct err *err)
 {
-	struct plan_rules without_rows = *rules;
-	bool has_boot_rows = false;
-	struct plan anew = {0};
-	int rc = 0;
+	const struct boot_review review = {.config = &s->config,
+		.tables = &s->tables,
+		.has_operator = s->cluster.object.is_operators,
+		.is_from_boot = row_is_from_boot,
+		.why_address_is_gone = why_address_is_gone,
+		.on_stale = report_stale,
+		.ctx = s};
 
-	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
-		has_boot_rows |= is_from_boot(item);
-	if (!has_boot_rows || plan->stale.n > 0)
-		return 0;
-	without_rows.is_anew = true;
-	if (can_plan_anew(s, plan))
-		rc = plan_make(&s->tables, &without_rows, plan->claim,
-			plan->claim->metadata->uid, &anew, err);
-	if (rc == 0)
-		rc = review_items(s, plan, &anew, err);
-	plan->lacks_cluster_id = anew.lacks_cluster_id;
-	plan->lacks_pod = anew.lacks_pod;
-	plan_fini(&anew);
-	return rc;
+	return plan_review_boot_rows(&review, rules, plan, err);
 }

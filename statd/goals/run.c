@@ -20,6 +20,7 @@
 #include "statd/plan/claim_allocate.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/goals/requests.h"
+#include "statd/goals/waiting_commands.h"
 #include "statd/allocations/rows.h"
 
 #define MAX_RUNS  256
@@ -39,8 +40,8 @@ struct run {
 	size_t at; /* claim that is being prepared or unprepared */
 	bool busy, ending;
 	bool is_transient;  /* it is no service */
-	bool is_waiting;    /* it was refused before, and reports the cause itself */
-	bool is_running;    /* the command, with the devices of an earlier statd */
+	bool is_waiting;    /* it has no devices, was refused before, and reports the cause itself */
+	bool is_running;    /* the command may be using devices from an earlier statd */
 	struct retry retry; /* gives the devices back */
 };
 
@@ -249,6 +250,7 @@ static void keep(struct run *run, const struct err *err)
 {
 	LOG(WARN, FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
 		"a command keeps its devices, which cannot be checked yet");
+	strlist_fini(&run->devices); /* those without a row are chosen again */
 	rpc_reply_err(take_ptr(run->call), err);
 	set_idle(run);
 }
@@ -260,6 +262,7 @@ static void start_failed(struct run *run, const struct err *err)
 		keep(run, err);
 		return;
 	}
+	waiting_command_refuse(run->s, run->conn, err->message);
 	if (!run->is_waiting)
 		LOG(WARN,
 			FIELDS(F("pod", run->uid), F("name", run->name), F("err", err->message)),
@@ -353,6 +356,7 @@ static void on_attached(
 		strlist_add_once(&run->result.networks, network->name);
 	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
 		"a command has its devices");
+	waiting_command_end(run->s, run->conn);
 	rpc_reply(take_ptr(run->call), &run->result, NULL);
 	set_idle(run);
 }
@@ -509,10 +513,13 @@ void run_start(
 	str_replace(&run->name, request->name); /* an adopted run had none */
 	run->is_transient = request->is_transient.v;
 	run->is_waiting = request->is_waiting.v;
+	run->is_running &= !run->is_waiting;
 	close_fd(&run->netns_fd);
 	run->netns_fd = take_fd(netns_fd);
 	rec_fini(api_method_info(API_RUN_START)->result, &run->result);
 	run->at = 0;
+	if (!run->is_running)
+		waiting_command_begin(s, run->conn, run->name);
 	set_busy(run);
 	if (allocate(run, request, &err) < 0)
 		start_failed(run, &err);
@@ -548,6 +555,7 @@ void run_disconnected(struct statd *s, const struct rpc_conn *conn)
 {
 	struct run *run = run_of_conn(s, conn);
 
+	waiting_command_end(s, conn);
 	if (!run)
 		return;
 	run->conn = NULL;
@@ -577,10 +585,12 @@ void run_adopt(struct statd *s)
 			continue;
 		if (!run) {
 			run = run_new(s, "unknown", row->pod_uid);
+			/* The rows do not show it: a device in use names no sandbox if it needs
+			 * no attach, or was restored from the claim's status. */
+			run->is_running = true;
 			LOG(INFO, FIELDS(F("pod", row->pod_uid)),
 				"a command has devices; waiting for its netclaim-run");
 		}
-		run->is_running |= row_is_in_a_sandbox(row);
 		strlist_add_once(&run->claims, row->claim_uid);
 		if (row->pod_claim_name)
 			strlist_add_once(&run->names, row->pod_claim_name);
@@ -594,4 +604,5 @@ void run_close(struct statd *s)
 {
 	while (s->runs)
 		run_free(s->runs);
+	waiting_commands_fini(s);
 }

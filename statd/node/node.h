@@ -11,6 +11,7 @@
 #include "common/base/daemon.h"
 #include "common/wire/rpc.h"
 #include "statd/addresses/claim_addresses.h"
+#include "statd/addresses/known_routers.h"
 #include "statd/cluster/cluster.h"
 #include "statd/cluster/service_subnets.h"
 #include "statd/config/config.h"
@@ -68,8 +69,22 @@ struct goals {
 	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
 	struct retries retries;
 	struct inspection *inspections;
+	struct upkeep *upkeeps; /* by the key of a row: upkeep/restore.c */
 	struct retry lease_alarm; /* runs while nothing renews a lease: renewals.c */
 	struct retry lease_end_alarm; /* at the end of the first lease */
+};
+
+/* See upkeep/watch.h. */
+struct watch {
+	struct watched *all;   /* by the key of their rows */
+	struct watched *queue; /* in the order of their next looks */
+	struct retry alarm;
+	struct table_watch *rows;
+	struct known_routers known;
+	bool has_read_status;       /* known has the routers of the NodeConfig's status */
+	unsigned n_added;           /* to the queue, since the start */
+	size_t n_running;           /* looks that netnsd has not answered yet */
+	uint64_t n_looks, n_probes; /* since the start */
 };
 
 struct offer {
@@ -124,6 +139,7 @@ struct statd {
 	struct store *store;
 	struct slice_sink *sink; /* NULL: the API server has not answered yet */
 	struct goals goals;
+	struct watch watch;
 	struct records records;
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;
@@ -132,6 +148,7 @@ struct statd {
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
 	struct run *runs;
+	struct waiting_command *waiting_commands;
 	struct sandboxes sandboxes;
 	struct peers peers;
 	struct rpc_conn *sleepers[MANAGERS_MAX]; /* by role: of a manager that is not enabled, or NULL */
@@ -160,6 +177,7 @@ struct statd {
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
 	struct retry space_retry; /* runs while the state directory is full */
 	struct retry health_retry;
+	uint64_t failures_due_ms; /* now_ms() until which status/failing_pods.c withholds a change; 0: none */
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
 	struct diagnosis *diagnoses; /* netnsd reads the pod of the first one, and the others wait */

@@ -36,19 +36,20 @@ static void free_results(struct examples_of_node *e)
 
 static void try_next_example(struct statd *s);
 
-static void on_example_done(void *ctx, enum example_result outcome, const char *why)
+static void on_example_done(void *ctx, const struct example_outcome *outcome)
 {
+	const char *why = outcome->why;
 	struct statd *s = ctx;
 	struct network_example *result = &s->examples.results.v[s->examples.at++];
 
 	s->examples.running = NULL;
-	result->result = outcome;
-	if (outcome == EXAMPLE_UNKNOWN)
+	result->result = outcome->result;
+	if (outcome->result == EXAMPLE_UNKNOWN)
 		LOG(DEBUG, FIELDS(F("network", result->name), F("err", why)),
 			"the example pod cannot be tried now");
 	else if (why && !str_equal(why, result->problem))
 		LOG(WARN, NO_FIELDS, "network %s: %s", result->name, why);
-	if (outcome != EXAMPLE_UNKNOWN)
+	if (outcome->result != EXAMPLE_UNKNOWN)
 		str_replace(&result->problem, why);
 	try_next_example(s);
 }
@@ -76,7 +77,7 @@ static void try_next_example(struct statd *s)
 	for (; e->at < e->results.n; e->at++) {
 		const struct network *network = &s->config.spec.networks.v[e->at];
 		struct network_example *result = &e->results.v[e->at];
-		const uint64_t inputs = example_pod_inputs(&node, network);
+		const uint64_t inputs = example_pod_inputs(&node, network->name);
 
 		if (inputs != result->inputs) {
 			free(take_ptr(result->problem));
@@ -84,7 +85,8 @@ static void try_next_example(struct statd *s)
 			result->result = EXAMPLE_UNKNOWN;
 		}
 		if (inputs && result->result != EXAMPLE_STARTS) {
-			example_pod_start(&node, network, on_example_done, s, &e->running);
+			example_pod_start(
+				&node, network->name, on_example_done, s, &e->running);
 			return;
 		}
 	}
@@ -146,7 +148,8 @@ const char *examples_problem(const struct statd *s, const struct network *networ
 		LIST_FIND(&s->examples.results, name, network->name);
 	const struct example_node node = node_of(s);
 
-	return result && result->problem ? result->problem : example_pod_fault(&node, network);
+	return result && result->problem ? result->problem
+					 : example_pod_fault(&node, network->name);
 }
 
 bool example_has_failed(const struct statd *s, const struct network *network)
@@ -162,7 +165,7 @@ bool examples_have_fault(const struct statd *s)
 	const struct example_node node = node_of(s);
 
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks)
-		if (example_pod_fault(&node, network))
+		if (example_pod_fault(&node, network->name))
 			return true;
 	return false;
 }

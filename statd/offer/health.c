@@ -2,6 +2,7 @@
 #include "statd/offer/health.h"
 
 #include "common/base/hash.h"
+#include "common/kube/objects/network_health.h"
 #include "statd/slices/faults.h"
 
 #define GATHER_MS 50 /* a parent takes all its children along, and each report has all devices */
@@ -104,8 +105,22 @@ static bool is_of_spare(const struct statd *s, const struct table_change *change
 	return device && device->device->form.v == FORM_SPARE;
 }
 
+/* While pods fail, even a healthy one decides whether all pods of a parent do. */
+static bool may_change_failures(const struct statd *s, const struct table_commit *commit)
+{
+	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
+		const struct alloc_row *before = change->old_rec, *after = change->new_rec;
+
+		if ((before && before->problems.n > 0) || (after && after->problems.n > 0))
+			return true;
+	}
+	return find_condition(s->cluster.object.status, CONDITION_HEALTHY) != NULL;
+}
+
 void health_changed(struct statd *s, const struct table_commit *commit)
 {
+	if (may_change_failures(s, commit))
+		config_status_changed(&s->cluster.status);
 	for (size_t i = 0; i < commit->n_changes && !s->health_retry.is_waiting; i++) {
 		const struct table_change *change = &commit->changes[i];
 		cleanup_free char *before = change->old_rec ? describe_ailment(change->old_rec) : NULL;

@@ -10,6 +10,7 @@
 
 #include "statd/claims/claim_internal.h"
 #include "common/base/quantity.h"
+#include "common/record/json_member.h"
 
 /* The quantity that an object has under this name; false: it has none, or an invalid one, which is not published. */
 static bool read_quantity(const json_t *object, const char *name, struct quantity *ret)
@@ -159,4 +160,16 @@ json_t *capacity_book(const struct tables *tables, const struct device *device, 
 		(void)json_object_set_new(consumed, name, json_string(text));
 	}
 	return take_ptr(consumed);
+}
+
+/* A shared device has one capacity that each share takes 1 of. */
+int64_t capacity_count_shares(const struct device *device)
+{
+	json_auto_t *capacities = device->allow_multiple.v ? packed_open(device->capacity) : NULL;
+	int64_t n = 1;
+
+	JSON_FOR_EACH_MEMBER (name, capacity, capacities)
+		if (str_equal(text_at(json_object_get(capacity, "requestPolicy"), "default"), "1"))
+			(void)parse_i64(text_at(capacity, "value"), 0, INT32_MAX, &n);
+	return n;
 }

@@ -13,3 +13,5 @@ int capacity_check(const struct tables *tables, const struct plan *plan, size_t 
 /* Decides as the scheduler would what a claim with these requests consumes: an object, the caller's. NULL: the device lacks such
  * a capacity, or has too little left. */
 json_t *capacity_book(const struct tables *tables, const struct device *device, const struct strmap *requests);
+/* How many claims can have the device at once. */
+int64_t capacity_count_shares(const struct device *device);

@@ -123,3 +123,16 @@ bool filter_has_guard_table(const struct alloc_row *row)
 	       (filter_present(row).anti_spoofing.set &&
 		       (!config_is_member(row->config) || config_is_first_member(row->config)));
 }
+
+struct netns_verify filter_expected_tables(
+	const struct alloc_row *row, char member[static BOND_NAME_SIZE])
+{
+	const bool has_answers =
+		row->answers && row->answers->addresses.n > 0 && !row->answers->is_due.v;
+
+	return (struct netns_verify){
+		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,
+		.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL,
+		.answers = {has_answers, has_answers},
+	};
+}

@@ -32,3 +32,6 @@ struct rec_int filter_bandwidth(const struct alloc_row *row);
 bool filter_has_guard_table(const struct alloc_row *row);
 /* The name of the device's own link in the pod, which its table has. Returns out or a text of the row. */
 const char *filter_link_name(const struct alloc_row *row, char out[static BOND_NAME_SIZE]);
+/* The tables that the row's pod must have at present. The result borrows from the row and from member. */
+struct netns_verify filter_expected_tables(
+	const struct alloc_row *row, char member[static BOND_NAME_SIZE]);

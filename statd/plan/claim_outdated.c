@@ -124,6 +124,27 @@ char *row_outdated_address(
 	return NULL;
 }
 
+char *row_has_gateways_address(const struct node_config_spec *spec, const struct alloc_row *row)
+{
+	const struct address_source source = source_of_row(spec, row);
+
+	LIST_FOR_EACH (const struct address_option, option,
+		&config_interface(row->config)->addresses) {
+		const struct ip_prefix *address = &option->address->prefix;
+
+		if ((pool_has_gateway(source.pool, address) ||
+			    (source.network && source.network->gateways.n > 0 &&
+				    strlist_has(&source.network->gateways,
+					    ip_address_text(address).s))) &&
+			config_origin(row->config, option->address) == ORIGIN_RANGE)
+			return xasprintf(
+				"the gateway %s is the address of pod %s/%s. Correct the gateway, or delete that pod",
+				ip_address_text(address).s, row->claim_namespace,
+				row->pod_name ? row->pod_name : row->claim_name);
+	}
+	return NULL;
+}
+
 /* --- the link ----------------------------------------------------------------------------- */
 
 /* An attribute's value as text, which the caller frees; NULL if the device lacks it. */

@@ -15,6 +15,9 @@
 /* has_operator: the configuration may have only the node's part of the ranges. */
 char *row_outdated_address(
 	const struct node_config *config, bool has_operator, const struct alloc_row *row);
+/* If the pod has an address from a range that is now a gateway, it gets the routed packets of the other pods. */
+char *row_has_gateways_address(
+	const struct node_config_spec *spec, const struct alloc_row *row);
 /* For a link that is created on a parent. */
 char *row_outdated_parent(const struct tables *tables, const struct alloc_row *row);
 /* Its VLAN, type or mode, if the configuration has chosen them. */

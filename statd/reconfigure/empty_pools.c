@@ -20,11 +20,25 @@ void empty_pools_describe(const struct statd *s, struct strlist *to)
 	}
 }
 
+/* A new network has no device until its manager has got the configuration and has answered. */
+static bool have_managers_reported(const struct statd *s)
+{
+	for (int m = 0; manager_types[m]; m++)
+		if (config_section(&s->config, manager_types[m]) &&
+			!str_equal(s->peers.peer[m].state, "published"))
+			return false;
+	return s->n_configuring == 0;
+}
+
 void empty_pools_update(struct statd *s)
 {
 	struct strlist now = {0};
 	bool has_changed;
 
+	if (!have_managers_reported(s)) {
+		config_status_changed(&s->cluster.status);
+		return;
+	}
 	empty_pools_describe(s, &now);
 	has_changed = now.n != s->empty_pools.n;
 	for (size_t i = 0; i < now.n; i++) {

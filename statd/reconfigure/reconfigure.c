@@ -138,6 +138,8 @@ static void on_configured(
 		/* it gets its configuration when it connects again */
 		rpc_conn_close(conn, "the changed configuration did not reach it");
 	}
+	if (conn)
+		empty_pools_update(s);
 	if (s->reload_call)
 		reconfigure_answer(s, take_ptr(s->reload_call));
 }
@@ -240,12 +242,12 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 		s->wanted_driver = take_ptr(before.spec.driver_name);
 	log_doubts(&s->config);
 	publisher_spec_changed(&s->publisher);
-	empty_pools_update(s);
 	examples_update(s);
 	outside_limits_report(s);
 	settle_descriptions(s);
 	for (int m = 0; manager_types[m]; m++)
 		change_manager(s, (enum peer_role)m, &before);
+	empty_pools_update(s);
 	expect_address_peers(s);
 	addresses_check_plugins(s);
 	if (draplugind && !same_registration(&before.spec, &s->config.spec))

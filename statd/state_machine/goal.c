@@ -97,6 +97,7 @@ void goal_drop_allocations(struct goal *g)
 		free(a->key);
 		free(a->search.doubt);
 		free(a->declined);
+		strlist_fini(&a->lost.addresses);
 	}
 	free(take_ptr(g->allocations.v));
 	g->allocations.n = g->allocations.max = 0;

@@ -164,10 +164,12 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 	const struct wish check =
 		first_due(a->due & (DUE(STEP_SURVEY) | DUE(STEP_ASK) | DUE(STEP_ASK_ALONE)),
 			PHASE_DHCP, STEP_SURVEY, STEP_ASK_ALONE);
+	const struct wish restore =
+		first_due(a->due, PHASE_FILES, STEP_FIND_LOST, STEP_RESTORE_LOST);
 	const bool is_lost = a->state == STATE_ATTACHING || a->state == STATE_HELD;
 
-	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY)))
-		return first_due(a->due, PHASE_LEAVE, STEP_VERIFY, STEP_LOOK_FOR);
+	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY) | DUE(STEP_MEND)))
+		return first_due(a->due, PHASE_LEAVE, STEP_VERIFY, STEP_MEND);
 	if (a->due & DUE(STEP_WATCH))
 		return (struct wish){PHASE_LEAVE, a->has_socket ? STEP_WATCH : STEP_SOCKET};
 	if (a->due & DUE(STEP_RECOVER))
@@ -185,6 +187,8 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 						 : check;
 	if ((!is_lost || a->is_member) && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
+	if (!is_lost && restore.phase != PHASE_NONE)
+		return a->has_socket ? restore : (struct wish){PHASE_FILES, STEP_SOCKET};
 	if (!is_lost && a->due & DUE(STEP_INSPECT))
 		return (struct wish){PHASE_FILES, a->has_socket ? STEP_INSPECT : STEP_SOCKET};
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);

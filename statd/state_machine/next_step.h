@@ -67,9 +67,13 @@ enum goal_step {
 	STEP_PROBE,   /* whether the link can be used; also in a visit */
 	STEP_ANSWERS, /* set the rules for the answers of the pod's UDP servers */
 	STEP_RDMA_SOCKET,
-	STEP_RDMA,     /* give the sandbox its RDMA device */
-	STEP_VERIFY,   /* whether it still is as it was set up */
-	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
+	STEP_RDMA,         /* give the sandbox its RDMA device */
+	STEP_VERIFY,       /* whether it still is as it was set up */
+	STEP_LOOK_FOR,     /* whether the link that has appeared on the host is its own */
+	STEP_MEND,         /* give its port the claim's settings again */
+	STEP_FIND_LOST,    /* which addresses a running pod has lost by accident */
+	STEP_PROBE_LOST,   /* whether a program or another host uses them */
+	STEP_RESTORE_LOST, /* give them back */
 	STEP_WATCH,   /* give its manager a socket in the sandbox, for its carrier or routers */
 	STEP_INSPECT, /* one round of checking its router and its addresses */
 	STEP_RESUME,  /* it is prepared again, after RECOVER */

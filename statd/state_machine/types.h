@@ -76,6 +76,8 @@ struct allocation {
 	struct address_search search;
 	char *declined; /* a new lease's address that is in use, for the next STEP_RENEW */
 	struct rec_int filter_value; /* that the call under way gives its row */
+	struct lost_addresses lost;  /* by STEP_FIND_LOST */
+	bool is_port_cut_off;        /* by STEP_VERIFY */
 	bool has_failed;
 	bool is_new;       /* this goal has inserted the row */
 	bool is_from_boot; /* its prepare began with row_is_from_boot() */

@@ -66,25 +66,35 @@ static void remove_lost_addresses(const struct statd *s, struct ip_set *in_use)
 	}
 }
 
+static json_t *encode_spans(const struct ip_set *addresses)
+{
+	json_t *list = json_array();
+	char text[IP_SPAN_TEXT_SIZE];
+
+	for (size_t i = 0; i < addresses->n; i++)
+		(void)json_array_append_new(
+			list, json_string(ip_span_format(&addresses->v[i], text)));
+	return list;
+}
+
 /* The operator gives an address to another node if it is not in this list. So omit the list until all claims are known. */
 static void judge_in_use(const struct statd *s, struct verdict *ret)
 {
-	cleanup_ip_set struct ip_set in_use = {0};
-	char text[IP_SPAN_TEXT_SIZE];
+	cleanup_ip_set struct ip_set in_use = {0}, skipped = {0};
 
 	if (!s->ready || s->has_unreadable || s->broken.n > 0)
 		return;
 	in_use = claim_pool_addresses(&s->config.spec.address_pools, &s->tables);
 	remove_lost_addresses(s, &in_use);
-	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &in_use);
+	claim_add_skipped(&s->config.spec.address_pools, &s->address_turns.taken, &skipped);
+	ip_set_remove(&skipped, &in_use);
+	ip_set_add(&in_use, &skipped);
+	ret->other_hosts = skipped.n > 0 ? encode_spans(&skipped) : NULL;
 	LIST_FOR_EACH (const struct address_want, want, &s->address_turns.wants)
 		ip_set_add(&in_use, &want->blocked);
 	if (s->cluster.object.refused)
 		add_kept_ranges(s, &in_use);
-	ret->in_use = json_array();
-	for (size_t i = 0; i < in_use.n; i++)
-		(void)json_array_append_new(
-			ret->in_use, json_string(ip_span_format(&in_use.v[i], text)));
+	ret->in_use = encode_spans(&in_use);
 	ret->may_report_later = only_frees_spare(s, &in_use);
 }
 

@@ -59,7 +59,9 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 		return xasprintf("%s is not running", peer_role_name(role_of(network)));
 	LIST_FOR_EACH (const struct lack, lack, &manager->lacks)
 		if (network_has_entry(network, lack->entry))
-			return xstrdup(lack->cause ? lack->cause : lack->message);
+			return lack->cause
+				       ? xstrdup(lack->cause)
+				       : networks_describe_lack(&s->config.spec.networks, lack);
 	reason = empty_pool_reason(
 		s, LIST_FIND(&s->config.spec.pools.pools, name, network->name));
 	if (reason)

@@ -11,6 +11,9 @@
 #include <string.h>
 
 #include "common/record/json_member.h"
+#include "statd/cluster/cluster_id.h"
+#include "statd/goals/waiting_commands.h"
+#include "statd/plan/claim_capacity.h"
 #include "common/wire/process.h"
 #include "statd/cluster/credential.h"
 #include "statd/status/judge_networks.h"
@@ -20,6 +23,7 @@
 #include "statd/reconfigure/outside_limits.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/address_notes.h"
+#include "statd/status/failing_pods.h"
 #include "statd/status/problem_notes.h"
 
 struct query_watch {
@@ -99,6 +103,15 @@ void query_monitors(void *ctx, struct rpc_call *call, const void *request UNUSED
 		r.monitors.v[r.monitors.n++] = *monitor_row_of(row);
 	rpc_reply(call, &r, NULL);
 	free(r.monitors.v);
+}
+
+void query_config(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
+{
+	struct statd *s = ctx;
+	struct config_result r = {.spec = config_settings(&s->config), .cluster_id = xstrdup_opt(cluster_id(&s->cluster))};
+
+	rpc_reply(call, &r, NULL);
+	rec_fini(api_method_info(API_CONFIG)->result, &r);
 }
 
 /* --- watching ----------------------------------------------------------------------------- */
@@ -484,7 +497,11 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	address_notes(s, &r.notes);
 	add_dhcp_notes(s, &r.notes);
 	renewals_note(s, &r.notes);
+	failing_pods_describe(s, &r.failures);
+	strlist_add_all(&r.notes, &r.failures); /* an older statctl shows only the notes */
 	problem_notes(s, &r.notes);
+	waiting_commands_describe(s, &r.notes);
+	silent_router_notes(s, &r.silent_routers);
 	add_own_notes(s, &r.notes);
 	add_notes(s, &r);
 	add_left_open(s, &r.left_open);
@@ -502,6 +519,8 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	rpc_reply(call, &r, NULL);
 	strlist_fini(&r.missing);
 	strlist_fini(&r.notes);
+	strlist_fini(&r.failures);
+	strlist_fini(&r.silent_routers);
 	strlist_fini(&r.left_open);
 	for (size_t i = 0; i < r.peers.n; i++)
 		free(r.peers.v[i].detail);
@@ -531,18 +550,6 @@ static void add_device(
 		strlist_add(&r->unmatched, device->name);
 }
 
-/* A shared device has one capacity that each share takes 1 of. */
-static int64_t count_shares(const struct device *device)
-{
-	json_auto_t *capacities = packed_open(device->capacity);
-	int64_t n = 1;
-
-	JSON_FOR_EACH_MEMBER (name, capacity, capacities)
-		if (str_equal(text_at(json_object_get(capacity, "requestPolicy"), "default"), "1"))
-			(void)parse_i64(text_at(capacity, "value"), 0, INT32_MAX, &n);
-	return n;
-}
-
 /* Sets freeDevices for a network, and for a pool with a shared device or a vfPool. In any other pool a device serves one pod, so
  * the client subtracts the allocated devices from all devices. */
 static void add_free_devices(const struct tables *tables, struct pool_status *to)
@@ -557,7 +564,7 @@ static void add_free_devices(const struct tables *tables, struct pool_status *to
 		if (!str_equal(row->pool, to->vf_pool ? to->vf_pool : to->name))
 			continue;
 		is_counted |= row->device->allow_multiple.v;
-		left = row->device->allow_multiple.v ? count_shares(row->device) : 1;
+		left = capacity_count_shares(row->device);
 		FOR_EACH_ALLOC_ROW_WITH (held, tables, ALLOC_BY_DEVICE, row->name)
 			left--;
 		n += MAX(left, 0);

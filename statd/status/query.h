@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Queries of statctl: rows, changes of rows, pools, status. Read only. */
+/* Queries of statctl: rows, changes of rows, pools, configuration, status. Read only. */
 
 #include "common/wire/rpc.h"
 #include "statd/node/node.h"
@@ -9,7 +9,7 @@
 struct query_watch;
 
 /* The methods of query.sock; ctx is statd. */
-rpc_handler query_list, query_watch, query_status, query_pools, query_monitors;
+rpc_handler query_list, query_watch, query_status, query_pools, query_config, query_monitors;
 /* Adds what keeps the node from serving, a sentence each. */
 void query_missing(const struct statd *s, struct lacks *missing);
 /* Removes the watcher of a closed connection, if it has one. */

@@ -10,6 +10,7 @@
 #include "common/metrics/metric_text.h"
 #include "statd/cluster/credential.h"
 #include "statd/node/node.h"
+#include "statd/status/failing_pods.h"
 #include "statd/status/scrape_traffic.h"
 #include "statd/status/traffic.h"
 
@@ -120,6 +121,21 @@ static void put_problem_kinds(const struct scraping *to)
 			n[alloc_row_of(at)->problems.v[i].kind.v]++;
 	for (int kind = 0; kind < PROBLEM_MAX; kind++)
 		put(to, VALUES(problem_names[kind]), n[kind]);
+}
+
+static void put_failing_pods(const struct scraping *to)
+{
+	struct failing_devices list;
+
+	failing_devices_find(to->s, &list);
+	for (size_t at = 0, n; at < list.n; at += n) {
+		const struct failing_device *d = &list.v[at];
+
+		n = failing_devices_run(&list, at, true);
+		put(to, VALUES(d->row->claim_namespace, d->row->pod_name ? d->row->pod_name : "", d->network, d->parent, d->cause),
+			(double)n);
+	}
+	failing_devices_fini(&list);
 }
 
 static void put_differences(const struct scraping *to)
@@ -245,6 +261,16 @@ static void put_daemons(const struct scraping *to)
 				to->s->peers.peer[r].conn != NULL);
 }
 
+/* Both wait for statd before they register. */
+static void put_registrations(const struct scraping *to)
+{
+	static const enum peer_role fronts[] = {PEER_DRAPLUGIND, PEER_NRIHOOKD};
+
+	for (size_t i = 0; i < ARRAY_SIZE(fronts) && to->s->ready; i++)
+		if (to->s->peers.peer[fronts[i]].conn)
+			put(to, VALUES(peer_role_name(fronts[i])), peer_is_registered(&to->s->peers.peer[fronts[i]]));
+}
+
 static void put_connections(const struct scraping *to)
 {
 	for (int r = 0; r < PEER_ROLE_MAX; r++)
@@ -345,6 +371,13 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Allocations that have a problem other than incomplete, or whose last step has not finished."},
 			.put = put_problems},
 		{{"netclaim_problems", METRIC_GAUGE, {"kind"}, "Allocations with a problem of this kind."}, .put = put_problem_kinds},
+		{{"netclaim_pod_network_failing", METRIC_GAUGE, {"namespace", "pod", "network", "parent", "cause"},
+			 "Devices of a running pod whose network fails. Absent for all other pods."},
+			.put = put_failing_pods},
+		{{"netclaim_watch_looks_total", METRIC_COUNTER, {0}, "Looks of the watch at an attached device."},
+			.value = (double)to->s->watch.n_looks},
+		{{"netclaim_watch_probes_total", METRIC_COUNTER, {0}, "ARP requests and neighbor solicitations that these looks have sent."},
+			.value = (double)to->s->watch.n_probes},
 		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with this fault."}, .put = put_faults},
 		{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
 			 "Differences between the records of statd and the kernel, the managers or the runtime."},
@@ -368,6 +401,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
 			 "Whether the daemon is connected to statd."},
 			.put = put_daemons},
+		{{"netclaim_daemon_registered", METRIC_GAUGE, {"daemon"},
+			 "Whether draplugind is registered with the kubelet, and nrihookd with the container runtime. Absent while statd is not ready or the daemon is not connected."},
+			.put = put_registrations},
 		{{"netclaim_daemon_connections_total", METRIC_COUNTER, {"daemon"},
 			 "Connections of the daemon to statd; all but the first are reconnects."},
 			.put = put_connections},

@@ -11,6 +11,7 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
+#include "statd/upkeep/restore.h"
 
 /* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
  * family is used instead. */
@@ -121,6 +122,7 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 		row_drop_answers(&row);
 	(void)allocation_put(g, a, &row);
 	a->due &= ~DUE(STEP_ANSWERS);
+	restoration_see_table(g, a);
 	if (err && err->kind != ERR_INVALID)
 		a->claim->chores |= DUE(STEP_UPDATE);
 }

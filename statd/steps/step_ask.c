@@ -330,8 +330,8 @@ static void call_ask(struct goal *g, struct allocation *a, enum api_method metho
 			strlist_add(&request.addresses, address_at(g, a, i));
 	if (method == API_NETNS_PROBE)
 		goal_call(g, PEER_NETNSD, method,
-			&(struct netns_probe){
-				allocation_row(g, a)->link->ifindex, request.addresses},
+			&(struct netns_probe){.ifindex = allocation_row(g, a)->link->ifindex,
+				.addresses = request.addresses},
 			fds, on_answers_in_pod);
 	else
 		goal_call(g, allocation_manager(g, a), method, &request, fds, on_answers);

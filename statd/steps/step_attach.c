@@ -25,6 +25,7 @@
 #include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
+#include "statd/upkeep/routers.h"
 #include "statd/upkeep/leases.h"
 #include "statd/upkeep/settle.h"
 
@@ -285,22 +286,30 @@ void attach_take_up(struct goal *g, struct allocation *a, const struct device_at
 
 /* --- UPDATE ------------------------------------------------------------------------------- */
 
+void attach_take_update(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	a->is_there = true;
+	/* The watch inspects after a complete change. One that the link has taken only in part stays in the row. */
+	if ((row->change && strlist_has(&row->change->paths, CHANGE_ROUTER)) ||
+		(r->outdated && routers_await_verdict(row)))
+		inspection_resume(g->s, a->key);
+	take_answer(g, a, r, a->stage);
+	take_change(g, a, r);
+}
+
 static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
-	const struct link_change *change = allocation_row(g, a)->change;
-
 	a->is_there = true;
 	if (err && err->kind == ERR_NOT_FOUND)
 		strlist_add_once(&a->claim->suspects, a->key);
-	if (err) {
+	if (err)
 		link_step_failed(g, a, err, NULL, true);
-		return;
-	}
-	if (change && strlist_has(&change->paths, CHANGE_ROUTER))
-		inspection_resume(g->s, a->key);
-	take_answer(g, a, result, a->stage);
-	take_change(g, a, result);
+	else
+		attach_take_update(g, a, result);
 }
 
 /* A link that the pod has set down stays down. The probe announces an address that returns. */

@@ -8,7 +8,8 @@
  * returned the device to the host, and its manager restores the settings (device.reclaim). If it
  * is not on the host, it is still in a namespace, and the step fails. A device that is deleted with
  * its namespace does not return. For such a device it matters whether the sandbox has ended, and
- * only the runtime knows that.
+ * only the runtime knows that. If the sandbox has ended, statd passes the link's place, and the
+ * manager deletes the link if the namespace still exists.
  */
 #include "statd/steps/steps.h"
 
@@ -157,7 +158,10 @@ static void on_reclaimed(struct goal *g, struct allocation *a, const struct err 
 
 void step_reclaim(struct goal *g, struct allocation *a)
 {
-	const struct device_alloc alloc = row_alloc(detach_begin(g, a));
+	const struct alloc_row *row = detach_begin(g, a);
+	struct device_alloc alloc = row_alloc(row);
 
+	if (has_ended(g->s, row))
+		alloc.link = row->link;
 	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL, on_reclaimed);
 }

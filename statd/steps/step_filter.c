@@ -24,6 +24,7 @@
 #include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/leases.h"
+#include "statd/upkeep/restore.h"
 
 static const struct rec_int uncertain = {0, true};
 
@@ -114,6 +115,7 @@ static void on_set(struct goal *g, struct allocation *a, const struct err *err,
 		return;
 	}
 	set_present(g, a, a->filter_value);
+	restoration_see_table(g, a);
 	/* "uncertain" stays true, and the end of the attach writes the record anyway */
 	if (a->aim == AIM_ATTACHED && allocation_row(g, a)->state.v == STATE_ATTACHING)
 		a->claim->is_record_due = was_due;
@@ -327,8 +329,10 @@ static void on_bandwidth_set(struct goal *g, struct allocation *a, const struct 
 	cleanup_free char *note = NULL;
 	struct alloc_row row;
 
-	if (!err)
+	if (!err) {
+		restoration_see_table(g, a);
 		return;
+	}
 	if (g->silent == PEER_NETNSD) {
 		link_step_failed(g, a, err, "limiting its bandwidth", true);
 		return;

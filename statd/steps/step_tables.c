@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The step that looks for netclaim's nftables in a running pod, after a restart and after each update of its link.
- * A program that loads its own firewall usually begins with `flush ruleset`.
+ * The step that looks for netclaim's nftables in a running pod, after a restart, after each update of its link, and when the
+ * watch misses one. A program that loads its own firewall usually begins with `flush ruleset`.
  *
  * If a table is missing, or has the rules of an earlier release, all tables of the device are set again. Otherwise
  * nothing is written, so the tables keep the flows that they have recorded.
@@ -11,6 +11,26 @@
 #include "common/base/log.h"
 #include "statd/plan/claim_filter.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/restore.h"
+
+/* A table that only limits the bandwidth may never have been set, which leaves a note. */
+static bool may_restore_tables(struct goal *g, struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct row_filter present = filter_present(row);
+	const bool has_filter = present.rules.set || present.anti_spoofing.set;
+	const char *what =
+		has_filter ? "removed netclaim's nftables rules with the pod's packet filter"
+		: filter_bandwidth(row).set
+			? "removed netclaim's nftables rules, which limit the pod's bandwidth"
+			: "removed netclaim's nftables rules, which give UDP answers the right source";
+
+	if (problem_find(row, PROBLEM_FILTER)) /* the last try has failed, and is reported */
+		return true;
+	if (filter_bandwidth(row).set && !has_filter && problem_find(row, PROBLEM_INCOMPLETE))
+		what = NULL;
+	return restoration_begin(g, a, OWN_TABLES, what, false);
+}
 
 /* ERR_NOT_FOUND: a table is missing. ERR_CONFLICT: one has earlier rules. An older netnsd does not know the method. */
 static void on_tables_verified(struct goal *g, struct allocation *a, const struct err *err,
@@ -24,7 +44,10 @@ static void on_tables_verified(struct goal *g, struct allocation *a, const struc
 	if (err && (err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE ||
 			   err->kind == ERR_BUSY))
 		a->claim->chores |= DUE(STEP_TABLES);
-	if (!err || (err->kind != ERR_NOT_FOUND && err->kind != ERR_CONFLICT))
+	if (!err && !problem_find(allocation_row(g, a), PROBLEM_FILTER))
+		restoration_end(g, a, OWN_TABLES);
+	if (!err || (err->kind != ERR_NOT_FOUND && err->kind != ERR_CONFLICT) ||
+		(err->kind == ERR_NOT_FOUND && !may_restore_tables(g, a)))
 		return;
 	allocation_take(g, a, &row);
 	LOG(INFO, FIELDS(F("pod", row.pod_uid), F("device", row.device_name)),
@@ -46,18 +69,15 @@ static void on_tables_verified(struct goal *g, struct allocation *a, const struc
 void step_tables(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const bool has_answers =
-		row->answers && row->answers->addresses.n > 0 && !row->answers->is_due.v;
 	char member[BOND_NAME_SIZE];
-	const struct netns_verify request = {
-		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,
-		.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL,
-		.answers = {has_answers, has_answers},
-	};
+	const struct netns_verify request = filter_expected_tables(row, member);
 	int fds[2];
 
-	if (!request.filter && !request.guard && !has_answers)
+	if (!request.filter && !request.guard && !request.answers.v) {
+		if (!row->filter && !row->answers) /* the configuration no longer has any */
+			restoration_end(g, a, OWN_TABLES);
 		return;
+	}
 	allocation_fds(g, a, fds);
 	goal_call(g, PEER_NETNSD, API_NETNS_VERIFY, &request, fds, on_tables_verified);
 }

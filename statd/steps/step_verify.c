@@ -229,6 +229,8 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 		 (verdict->link &&
 			 addresses_differ(allocation_row(g, a), &verdict->link->addresses)))
 		follow_node(g, a);
+	if (verdict->port && !row_needs_repair(allocation_row(g, a)))
+		port_take_state(g, a, verdict->port);
 	if (row_runs_on_outdated_child(&g->s->tables, allocation_row(g, a)))
 		a->claim->chores |= DUE(STEP_UPDATE);
 	sandbox_id = allocation_sandbox(g, a);

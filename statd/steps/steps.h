@@ -25,6 +25,8 @@ step_fn step_begin_attach, step_attach, step_update, step_sysctl;
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
 	step_answer_fn *on_answer);
 void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r);
+void attach_take_update(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r);
 /* The attached link has these addresses now. */
 void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);
@@ -66,6 +68,11 @@ void row_take_files(struct goal *g, struct allocation *a, struct alloc_row *row,
 	const struct file_numbers *files);
 /* For a copy of the allocation's row: if it was lost, it is repaired. */
 void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row);
+
+/* step_restore.c: what a program has taken from a running pod */
+step_fn step_mend, step_find_lost, step_probe_lost, step_restore_lost;
+/* Takes a manager's verdict on the port, and has it mended if it differs. */
+void port_take_state(struct goal *g, struct allocation *a, const struct port_state *port);
 
 /* step_rdma.c */
 step_fn step_rdma, step_rdma_back;

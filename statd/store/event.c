@@ -48,6 +48,8 @@ static const struct {
 	[EVENT_NETWORK_RECOVERED] = {"NetworkRecovered", "Normal", "Verify"},
 	[EVENT_PLANNED_ANEW] = {"PlannedAnew", "Warning", "Prepare"},
 	[EVENT_REMOTE_CPUS] = {"RemoteCPUs", "Warning", "CreateContainer"},
+	[EVENT_ROUTER_LOST] = {"RouterLost", "Warning", "Verify"},
+	[EVENT_DEVICE_ALTERED] = {"DeviceAltered", "Warning", "Verify"},
 };
 
 /* --- how many ----------------------------------------------------------------------------- */

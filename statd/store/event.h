@@ -44,7 +44,7 @@ enum event_reason {
 	EVENT_ADDRESS_CONFLICT,
 	/* The kernel has removed the pod's device. */
 	EVENT_DEVICE_LOST,
-	/* The pod has its lost device again. */
+	/* The pod has its lost device again, or netclaim has restored its address, its packet filter or a setting of its VF. */
 	EVENT_DEVICE_REPAIRED,
 	/* The pod's device has new VFIO or RDMA files, which its running containers lack. Create the pod again. */
 	EVENT_RESTART_NEEDED,
@@ -68,6 +68,11 @@ enum event_reason {
 	/* A container's exclusive CPUs are all on other NUMA nodes than one of its devices. The container runs, and its
 	 * packets cross between the nodes. */
 	EVENT_REMOTE_CPUS,
+	/* A router or gateway has stopped answering the pod, or a silent one has replaced one that answered. */
+	EVENT_ROUTER_LOST,
+	/* A program has removed the pod's address, its packet filter or a setting of its VF, and netclaim does not restore
+	 * it at present. The Event says why. */
+	EVENT_DEVICE_ALTERED,
 	EVENT_REASON_MAX
 };
 

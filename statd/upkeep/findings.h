@@ -7,6 +7,14 @@
 
 /* row may be NULL. */
 bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row);
+/* Whether neither statd's options nor the row's pool turn the watch off. */
+bool row_is_watched(const struct statd *s, const struct alloc_row *row);
+/* NULL: other hosts can be asked whether they have the row's addresses. */
+const char *why_rivals_are_not_asked(const struct statd *s, const struct alloc_row *row);
+/* Whether an answer to a probe, address -> MAC address, shows a conflict. hops have their MAC addresses. */
+bool is_rival_host(const struct statd *s, const struct alloc_row *row,
+	const struct next_hops *hops, const struct strmap_entry *answer);
+
 /* Reports the end of a problem as an Event of the pod. */
 void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text);
 /* Sets a problem in the copy of a row, and reports each change to the pod. text NULL: the problem is over.

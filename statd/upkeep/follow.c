@@ -9,7 +9,9 @@
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/addresses/link_sysctls.h"
+#include "statd/upkeep/findings.h"
 #include "statd/upkeep/leases.h"
+#include "statd/upkeep/routers.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
 
@@ -119,7 +121,10 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	if (!err)
 		return;
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
+	LOG(WARN,
+		FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid),
+			F("name", row->pod_name)),
+		"%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
 		kind == PROBLEM_FILTER ? EVENT_FILTER_FAILED : EVENT_DEVICE_OUTDATED, note);
 }
@@ -135,17 +140,19 @@ static int check_what_is_kept(
 	why = row_removed_network(&s->config, &s->tables, row);
 	if (why)
 		return err_set(err, ERR_INVALID,
-			"%s. The pod keeps its interface, but cannot start again after a reboot",
-			why);
+			"%s. The %s keeps its interface, but cannot start again after a reboot",
+			why, row_is_of_command(s, row) ? "service or command" : "pod");
 	why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
 	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */
 		why = row_outdated_child(&s->tables, row);
 	if (!why)
 		why = row_outdated_vlan_of_vf(&s->config.spec, row);
-	return why ? err_set(err, ERR_INVALID,
-			     "%s. A running pod keeps its address and its link: create the pod again",
-			     why)
-		   : 0;
+	if (!why)
+		return 0;
+	return err_set(err, ERR_INVALID, "%s. %s", why,
+		row_is_of_command(s, row)
+			? "A running service or command keeps its address and its link: restart it"
+			: "A running pod keeps its address and its link: create the pod again");
 }
 
 static void follow_parameters(struct goal *g, struct allocation *a, struct alloc_row *row)
@@ -159,6 +166,8 @@ static void follow_parameters(struct goal *g, struct allocation *a, struct alloc
 		rc = check_what_is_kept(g->s, row, &err);
 	if (!rec_equal(&rec_device_config, &config, row->config)) {
 		follow_change(row, &config);
+		if (config_has_addresses(row->config) && row_is_watched(g->s, row))
+			routers_see_change(row);
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	}
 	rec_fini(&rec_device_config, &config);

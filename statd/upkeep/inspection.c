@@ -1,20 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/upkeep/inspection.h"
 
-#include <inttypes.h>
-
-#include <strings.h>
 #include <utlist.h>
 
 #include "common/base/log.h"
-#include "statd/allocations/addresses.h"
+#include "statd/plan/claim_follow.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/routers.h"
 #include "statd/upkeep/settle.h"
 
-#define FIRST_PAUSE_MS 2000 /* between two announcements: RFC 5227, 1.1 */
-#define MOST_PAUSE_MS  60000
-#define MAX_PROBES     16 /* at the same time, without those of diagnoses: each is a process */
+#define FIRST_PAUSE_MS   2000 /* between two announcements: RFC 5227, 1.1 */
+#define MOST_PAUSE_MS    60000
+#define CONFIRM_PAUSE_MS 3000 /* between the inspections that confirm a silence */
+#define CHANGE_PAUSE_MS  100  /* a change may come in several steps */
+#define CHANGE_ATTEMPTS  3 /* after which a link that cannot be inspected holds up no rollout */
+#define MAX_PROBES       16 /* at the same time, without those of diagnoses: each is a process */
 #define PROBE_WAIT_MS                                                                          \
 	60000 /* for its turn and its answer; then the next round begins without it */
 
@@ -31,8 +32,12 @@ struct inspection {
 	bool announces;     /* the last step is still to come */
 	bool is_announcing; /* it is next */
 	bool has_new_mac;   /* the next round begins by announcing it */
+	bool is_of_change;  /* a change of the link has started it, and it has no verdict yet */
 	bool is_resumed;    /* the claim's status may show a problem from before a restart */
-	uint64_t pause_ms;  /* before a repetition */
+	bool is_pending;    /* the last verdict waits for a confirmation */
+	bool skips_rivals;
+	struct silence silence;
+	uint64_t pause_ms; /* before a repetition */
 	struct strmap rivals;
 	struct inspection_order order; /* of a diagnosis; without done() there is none */
 	/* the probe from the pod's own link, between the first two rounds */
@@ -76,8 +81,16 @@ static void cancel_probe(struct inspection *k)
 	send_waiting_probes(k->s);
 }
 
+static void end_change(struct inspection *k)
+{
+	if (k->is_of_change && !k->s->stopping)
+		config_status_changed(&k->s->cluster.status);
+	k->is_of_change = false;
+}
+
 static void inspection_free(struct inspection *k)
 {
+	end_change(k);
 	end_order(k, NULL, NULL);
 	cancel_probe(k);
 	(void)retry_cancel(&k->s->goals.retries, &k->retry);
@@ -135,7 +148,7 @@ static struct inspection *inspect_anew(struct statd *s, const char *key, uint64_
 	}
 	k->restarts++;
 	cancel_probe(k);
-	k->is_announcing = false;
+	k->is_announcing = k->skips_rivals = false;
 	schedule_round(k, 0, delay_ms);
 	return k;
 }
@@ -158,8 +171,13 @@ void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 
 void inspection_resume(struct statd *s, const char *key)
 {
-	if (!find_inspection(s, key) && !s->stopping)
-		inspect_anew(s, key, FIRST_PAUSE_MS)->is_resumed = true;
+	struct inspection *k;
+
+	if (find_inspection(s, key) || s->stopping)
+		return;
+	k = inspect_anew(s, key, FIRST_PAUSE_MS);
+	k->is_resumed = true;
+	k->is_of_change = routers_await_verdict(table_get(s->tables.allocations, key));
 }
 
 void inspection_see_new_mac(struct statd *s, const char *key)
@@ -181,6 +199,42 @@ void inspection_see_carriers(struct statd *s)
 		if (!fault && manager_inspects(s, row))
 			inspect_anew(s, at->key, FIRST_PAUSE_MS)->announces = true;
 	}
+}
+
+bool inspection_is_under_way(const struct statd *s, const char *key)
+{
+	return find_inspection(s, key) != NULL;
+}
+
+void inspection_soon(struct statd *s, const char *key)
+{
+	if (!find_inspection(s, key) && !s->stopping &&
+		manager_inspects(s, table_get(s->tables.allocations, key)))
+		(void)inspect_anew(s, key, 0);
+}
+
+/* The probes for address conflicts are left out: a change cannot cause a conflict, and probing all pods would delay the verdict. */
+void inspection_see_change(struct statd *s, const char *key)
+{
+	struct inspection *k = find_inspection(s, key);
+	const bool skips_rivals = !k || k->skips_rivals;
+
+	if (s->stopping || !manager_inspects(s, table_get(s->tables.allocations, key)))
+		return;
+	k = inspect_anew(s, key, CHANGE_PAUSE_MS);
+	k->is_of_change = true;
+	k->skips_rivals = skips_rivals;
+	k->silence = (struct silence){0};
+	k->pause_ms = FIRST_PAUSE_MS;
+}
+
+bool inspections_judge_a_change(const struct statd *s)
+{
+	const struct inspection *k = s->goals.inspections;
+
+	while (k && !k->is_of_change)
+		k = k->next;
+	return k != NULL;
 }
 
 bool inspection_order(struct statd *s, const char *key, const struct inspection_order *order)
@@ -246,25 +300,13 @@ static void send_waiting_probes(struct statd *s)
 			n += send_probe(k);
 }
 
-/* The members of a bond may answer with their own MAC addresses. Returns why no host is asked, or NULL. */
-static const char *why_not_asked(const struct statd *s, const struct alloc_row *row)
-{
-	const struct address_pool *pool = row_address_pool(s, row);
-
-	if (config_is_member(row->config))
-		return "the answers of a bond's own members look like those of other hosts";
-	return pool && pool->conflict_detection.set && !pool->conflict_detection.v
-		       ? "the network has conflictDetection: false"
-		       : NULL;
-}
-
 /* The node's requests reach neither other subnets nor the macvlans on its own link, so the pod's link asks, too. It asks only
  * for addresses of the allocation. */
 static void end_first_round(
 	struct inspection *k, const struct alloc_row *row, const struct link_findings *found)
 {
 	strmap_fini(&k->rivals);
-	str_replace(&k->unasked, why_not_asked(k->s, row));
+	str_replace(&k->unasked, why_rivals_are_not_asked(k->s, row));
 	k->question.ifindex = found->ifindex;
 	for (size_t i = 0; found->is_asked_by_node.set && i < found->addresses.n; i++)
 		if (strlist_has(&row->addresses, found->addresses.v[i]))
@@ -277,17 +319,6 @@ static void end_first_round(
 
 /* --- the findings ------------------------------------------------------------------------- */
 
-/* A pod answers ARP for each of its addresses on each of its links, and a router may be a proxy. */
-static bool is_rival_host(const struct statd *s, const struct alloc_row *row,
-	const struct link_findings *found, const char *address, const char *mac)
-{
-	FOR_EACH_ALLOC_ROW_WITH (other, &s->tables, ALLOC_BY_SANDBOX, row->sandbox_id)
-		if (other->mac && strcasecmp(other->mac, mac) == 0)
-			return false;
-	return !str_equal(found->router_mac, mac) &&
-	       !taken_is_by_proxy(&s->address_turns.taken, address, mac);
-}
-
 static void keep_rivals(
 	struct inspection *k, const struct alloc_row *row, const struct link_findings *found)
 {
@@ -297,7 +328,8 @@ static void keep_rivals(
 	k->rivals = (struct strmap){0};
 	for (size_t i = 0; i < ARRAY_SIZE(sources); i++)
 		LIST_FOR_EACH (const struct strmap_entry, rival, sources[i])
-			if (is_rival_host(k->s, row, found, rival->key, rival->value))
+			if (!str_equal(found->router_mac, rival->value) &&
+				is_rival_host(k->s, row, &found->next_hops, rival))
 				strmap_set(&k->rivals, rival->key, rival->value);
 	strmap_fini(&probed);
 	if (found->is_asked_by_node.v)
@@ -318,50 +350,101 @@ static char *describe_conflict(const struct inspection *k, const struct alloc_ro
 			: "exclude this one from the network (or choose another, if it is static) and ");
 }
 
-static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
+/* Pods that have started since a router fell silent have never heard it. */
+static void inspect_latecomers(struct statd *s, const struct alloc_row *first)
 {
-	LIST_FOR_EACH (const struct difference, difference, &found->differences)
-		if (difference->part.v ==
-			PART_LINK) /* the pod's own change may be the reason */
-			return NULL;
-	if (found->is_stp_blocked.v)
-		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
-	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
-		return NULL;
-	if (found->lacks_uplink.v)
-		return xstrdup(LACKS_UPLINK ": " ADVICE_UPLINK);
-	if (alloc_row_host_vlan(row))
-		return xasprintf(
-			"the router %s answers the node, but not the pod in VLAN %" PRId64
-			". Check the network's parent and vlan. " ADVICE_VLAN_BYPASS,
-			found->router, alloc_row_host_vlan(row));
-	return xasprintf("the router %s answers the node, but not the pod. %s", found->router,
-		row->prepared->shares_mac.v
-			? "Check the network's parent and vlan, and whether the switch or the cloud drops addresses that it has not assigned"
-			: "A hypervisor or switch may drop frames from the pod's MAC address: allow them, or use the type ipvlan. Otherwise check the network's parent and vlan");
+	TABLE_FOR_EACH (at, s->tables.allocations) {
+		const struct alloc_row *row = alloc_row_of(at);
+
+		if (routers_have_unknown(row) &&
+			str_equal(row->logical_pool, first->logical_pool) &&
+			row_can_be_inspected(s, row))
+			inspection_soon(s, at->key);
+	}
 }
 
-/* Returns whether there is a problem. */
+static void save_known_routers(struct statd *s)
+{
+	struct err err;
+
+	known_routers_keep(&s->watch.known, &s->config.spec.pools);
+	config_status_changed(&s->cluster.status);
+	if (s->options->claims_dir &&
+		known_routers_save(&s->watch.known, store_dir_fd(s->store), &err) < 0)
+		LOG(WARN, FIELDS(F("err", err.message)),
+			"cannot save which routers have answered; one that is dead at the next boot is not reported");
+}
+
+/* Returns whether the row has changed. */
+static bool take_routers(
+	struct inspection *k, struct alloc_row *row, const struct link_findings *found)
+{
+	const enum routers_care care = !row_is_watched(k->s, row) ? ROUTERS_UNWATCHED
+				       : k->order.done            ? ROUTERS_DIAGNOSED
+								  : ROUTERS_WATCHED;
+	struct routers_verdict verdict;
+	bool has_changed = false;
+
+	routers_remember(row, found);
+	routers_remember_proxy(row, taken_proxy(&k->s->address_turns.taken));
+	routers_recall(row, found, &k->s->watch.known);
+	verdict = routers_judge(row, found, care, &k->silence);
+	k->is_pending = verdict.is_pending;
+	for (enum problem_kind kind = PROBLEM_ROUTER_SILENT; kind <= PROBLEM_ROUTER_LOST;
+		kind++) {
+		const enum event_reason reason =
+			kind == PROBLEM_ROUTER_LOST ? EVENT_ROUTER_LOST : EVENT_ROUTER_SILENT;
+
+		/* a problem that only gets another cause is not over */
+		has_changed |= verdict.message && kind != verdict.kind
+				       ? problem_set(row, kind, NULL)
+				       : finding_set(k->s, row, kind, reason, verdict.message);
+	}
+	routers_store_problem(row);
+	if (!k->is_pending)
+		routers_end_change(row);
+	if (care != ROUTERS_UNWATCHED && pool_of_row(&k->s->config.spec, row) &&
+		routers_make_known(row, &k->s->watch.known)) {
+		save_known_routers(k->s);
+		inspect_latecomers(k->s, row);
+	}
+	free(verdict.message);
+	return has_changed;
+}
+
+/* Returns whether there is a problem, or may be one. */
 static bool take_findings(struct goal *g, struct allocation *a, struct inspection *k,
 	const struct link_findings *found)
 {
 	cleanup_free char *conflict = describe_conflict(k, allocation_row(g, a));
-	cleanup_free char *silence = describe_silence(allocation_row(g, a), found);
-	bool has_changed = k->is_resumed;
+	bool has_changed = k->is_resumed, has_problem;
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
 	has_changed |=
 		finding_set(g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
-	has_changed |=
-		finding_set(g->s, &row, PROBLEM_ROUTER_SILENT, EVENT_ROUTER_SILENT, silence);
+	has_changed |= take_routers(k, &row, found);
 	if (has_changed)
 		allocation_changes_status(a, STATUS_DELAY_MS);
+	has_problem = conflict || k->is_pending || problem_find(&row, PROBLEM_ROUTER_SILENT) ||
+		      problem_find(&row, PROBLEM_ROUTER_LOST);
 	row.is_inspection_due.v = row.is_inspection_due.set =
-		conflict || silence || problem_find(&row, PROBLEM_NO_CARRIER);
+		has_problem || problem_find(&row, PROBLEM_NO_CARRIER) ||
+		routers_await_verdict(&row);
 	(void)allocation_put(g, a, &row);
 	k->is_resumed = false;
-	return conflict || silence;
+	return has_problem;
+}
+
+/* A short interval of the watch also shortens the pauses. */
+static void repeat_later(struct inspection *k)
+{
+	const uint64_t interval_ms = (uint64_t)k->s->options->watch_interval_ms;
+	const uint64_t pause_ms = k->is_pending ? CONFIRM_PAUSE_MS : k->pause_ms;
+
+	schedule_round(k, 0, interval_ms > 0 ? MIN(pause_ms, interval_ms) : pause_ms);
+	if (!k->is_pending)
+		k->pause_ms = MIN(2 * k->pause_ms, MOST_PAUSE_MS);
 }
 
 static void end_rounds(struct goal *g, struct allocation *a, struct inspection *k,
@@ -372,16 +455,28 @@ static void end_rounds(struct goal *g, struct allocation *a, struct inspection *
 
 	answer.rivals = k->rivals;
 	answer.unasked = k->unasked;
+	if (routers_confirm_subnet(allocation_row(g, a), found))
+		answer.other_subnet = NULL; /* or statctl would blame the network's subnet */
 	end_order(k, &answer, NULL);
+	if (!k->is_pending)
+		end_change(k);
 	if (has_problem) {
-		schedule_round(k, 0, k->pause_ms);
-		k->pause_ms = MIN(2 * k->pause_ms, MOST_PAUSE_MS);
+		k->skips_rivals = false;
+		repeat_later(k);
 	} else if (k->announces) {
 		k->is_announcing = true;
 		a->due |= DUE(STEP_INSPECT);
 	} else {
 		inspection_free(k);
 	}
+}
+
+static bool has_silent_hop(const struct link_findings *found)
+{
+	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops)
+		if (!hop->answers.v)
+			return true;
+	return found->router_answers.set && !found->router_answers.v; /* of an older manager */
 }
 
 static void on_inspected(struct goal *g, struct allocation *a, const struct err *err,
@@ -396,6 +491,8 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 		LOG(DEBUG, FIELDS(F("claim", a->claim->uid), F("err", err->message)),
 			"a link cannot be inspected");
 		end_order(k, NULL, err);
+		if (k->retry.attempts >= CHANGE_ATTEMPTS)
+			end_change(k);
 	}
 	if (k->is_announcing || (err && err->kind == ERR_NO_METHOD)) {
 		inspection_free(k);
@@ -408,8 +505,7 @@ static void on_inspected(struct goal *g, struct allocation *a, const struct err 
 		keep_rivals(k, allocation_row(g, a), found);
 	if (k->round == 0)
 		end_first_round(k, allocation_row(g, a), found);
-	else if (found->router_answers.set && !found->router_answers.v &&
-		 k->round < ARRAY_SIZE(round_pauses_ms))
+	else if (has_silent_hop(found) && k->round < ARRAY_SIZE(round_pauses_ms))
 		schedule_round(k, k->round + 1, round_pauses_ms[k->round]);
 	else
 		end_rounds(g, a, k, found);
@@ -432,8 +528,9 @@ void step_inspect(struct goal *g, struct allocation *a)
 	request.round = (struct rec_int){k->round, true};
 	request.has_new_mac = (struct rec_bool){k->has_new_mac, k->has_new_mac};
 	request.announces = (struct rec_bool){k->is_announcing, true};
-	request.asks_rivals =
-		(struct rec_bool){k->round <= 1 && !why_not_asked(g->s, row), true};
+	request.asks_rivals = (struct rec_bool){
+		k->round <= 1 && !k->skips_rivals && !why_rivals_are_not_asked(g->s, row),
+		true};
 	request.destination = k->order.destination;
 	if (k->order.done && k->round > 0) {
 		attach_add_cluster(g->s, row, &description);

@@ -2,9 +2,9 @@
 #pragma once
 
 /*
- * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its router
- * changes, and for `statctl diagnose`. It finds what an attach does not wait for: a slow host that has the
- * same address, a router that answers the node but not the pod, and a port that STP blocks.
+ * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its settings
+ * change, when the watch (watch.h) has seen something unusual, and for `statctl diagnose`. It is the one judge of
+ * a host that has the same address, of a silent router (routers.h), and of a port that STP blocks.
  *
  *	ask ─▶ probe from the pod ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
  *
@@ -23,6 +23,13 @@ void inspection_resume(struct statd *s, const char *key);
 void inspection_see_new_mac(struct statd *s, const char *key);
 /* The devices' faults have changed: updates the rows whose carrier is lost or back. */
 void inspection_see_carriers(struct statd *s);
+/* Inspects a link in use now, unless that is under way. */
+void inspection_soon(struct statd *s, const char *key);
+bool inspection_is_under_way(const struct statd *s, const char *key);
+/* For a link in use that has just got other settings. */
+void inspection_see_change(struct statd *s, const char *key);
+/* Whether an inspection that a change of a running link has started is still without a verdict. */
+bool inspections_judge_a_change(const struct statd *s);
 step_fn step_inspect;
 
 /* Gets the findings, or the reason for their lack. Both are NULL if statd ends. */

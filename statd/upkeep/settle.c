@@ -110,6 +110,10 @@ static void take_news(struct goal *g, const char *key)
 	allocation_take(g, a, &row);
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
+	if (row.is_cut_off.set && !problem_find(&row, PROBLEM_ALTERED)) { /* after a restart */
+		row.is_cut_off = (struct rec_bool){0};
+		allocation_changes_status(a, STATUS_DELAY_MS);
+	}
 	(void)allocation_put(g, a, &row);
 	goal_drop_allocations(g);
 }
@@ -134,13 +138,15 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 		row_was_attached(row) && strlist_has(&claim->appeared, at->key);
 	const bool is_set_up = row_was_attached(row) || row->state.v == STATE_PREPARED ||
 			       row_needs_repair(row);
+	const bool can_be_inspected = row_can_be_inspected(g->s, row);
 	const bool is_suspected =
 		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key)) &&
 		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
 	       (claim->chores & DUE(STEP_RENEW) ? lease_steps_of_renewal(g->s, row) : 0) |
-	       (claim->chores & (DUE_IF(row_can_be_inspected(g->s, row), STEP_INSPECT) |
+	       (claim->chores & (DUE_IF(can_be_inspected, STEP_INSPECT) |
+					DUE_IF(can_be_inspected, STEP_FIND_LOST) |
 					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 
@@ -324,8 +330,9 @@ void settle_parents(struct statd *s)
 {
 	TABLE_FOR_EACH (at, s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
+		cleanup_free char *removed = row_removed_network(&s->config, &s->tables, row);
 
-		if (problem_find(row, PROBLEM_OUTDATED))
+		if (removed || problem_find(row, PROBLEM_OUTDATED))
 			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
 		else if (row_runs_on_outdated_child(&s->tables, row))
 			settle_suspect(s, row->claim_uid, at->key);

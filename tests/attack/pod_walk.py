@@ -413,6 +413,7 @@ class Node:
                 shutil.copytree(self.directory, pathlib.Path(logs) / self.directory.name,
                                 ignore=shutil.ignore_patterns("*.sock"))
             shutil.rmtree(self.directory)
+            self.manager.clear()  # the neighbour's device was not freed, and later tests use the same adapters
 
 
 class Walker:

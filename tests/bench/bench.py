@@ -36,6 +36,7 @@ import pod_measures  # noqa: E402
 import reboot_measures  # noqa: E402
 import release_measures  # noqa: E402
 import scale_measures  # noqa: E402
+import watch_measures  # noqa: E402
 from node import MAX_DEVICES  # noqa: E402
 from nsfd import CLONE_NEWNET  # noqa: E402
 import procs as procs_module  # noqa: E402
@@ -45,6 +46,7 @@ ALL = {
     **measures.ALL,
     "follow": follow_measures.follow,
     "learnt": follow_measures.learnt,
+    "watch": watch_measures.watch,
     "calls": calls_measures.calls,
     "leaving": creation_measures.leaving,
     "counts": count_measures.counts,
@@ -85,6 +87,8 @@ def arguments():
                         help="restarts of statd with an API server (5)")
     parser.add_argument("--pods", type=int, default=30, metavar="N", help="pods created at once in a cluster (30)")
     parser.add_argument("--bursts", type=int, default=3, metavar="N", help="times that they are created (3)")
+    parser.add_argument("--watch-interval", type=float, metavar="S",
+                        help="of statd in the group watch, which measures for so long (statd's default)")
     parser.add_argument("--cycles", type=int, metavar="N", const=1000, nargs="?",
                         help="also look for leaks over so many claims (1000)")
     parser.add_argument("--smoke", action="store_true", help="a few of each: does the bench work?")
@@ -96,7 +100,7 @@ def arguments():
     if chosen.smoke:
         chosen.runs, chosen.reps, chosen.many, chosen.burst, chosen.idle, chosen.cycles = 2, 5, 20, 10, 0.5, 40
         chosen.restores, chosen.claims, chosen.starts = 1, 3, 2
-        chosen.pods, chosen.bursts = 2, 1
+        chosen.pods, chosen.bursts, chosen.watch_interval = 2, 1, 2
     chosen.only = chosen.only.split(",")
     for name in chosen.only:
         if name not in ALL:

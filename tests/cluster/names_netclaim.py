@@ -182,9 +182,11 @@ class Names(OptionalPart):
         )
 
     def events(self, service):
-        """(reason, message), as `kubectl describe` finds them."""
+        """(reason, message) of operatord's Events, as `kubectl describe` finds them. The API
+        server may add Events of its own to a Service, such as ClusterIPNotAllocated."""
         uid = self.cluster.get(self.path("services", service))["metadata"]["uid"]
-        found = self.cluster.items(f"{self.path('events')}?fieldSelector=involvedObject.uid={uid}")
+        fields = f"involvedObject.uid={uid},reportingComponent=netclaim-operatord"
+        found = self.cluster.items(f"{self.path('events')}?fieldSelector={fields}")
         return [(e["reason"], e["message"]) for e in sorted(found, key=lambda e: e["eventTime"])]
 
     def wait_event(self, service, reason):

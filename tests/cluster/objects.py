@@ -113,7 +113,7 @@ class Objects(Client):
         is about rights and admission stay."""
         resources = "/apis/resource.k8s.io/v1"
         at_once = {"gracePeriodSeconds": 0}
-        gone = {"/api/v1/pods", f"{resources}/resourceclaims"}
+        gone = {"/api/v1/pods", f"{resources}/resourceclaims", f"{resources}/resourceclaimtemplates"}
         namespaces = [item["metadata"]["name"] for item in self.items("/api/v1/namespaces")]
         used = {item["metadata"]["namespace"] for path in gone for item in self.items(path)}
         for namespace in used:

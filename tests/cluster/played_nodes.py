@@ -8,10 +8,11 @@ import collections
 import dataclasses
 import ipaddress
 import json
+import subprocess
 
 from controlplane import MERGE_PATCH
-from operator_netclaim import CONFIGS, NODES
-from procs import wait_for
+from operator_netclaim import CONFIGS, NODES, USER
+from procs import BUILD, wait_for
 
 TAINT = {"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}
 REFUSED = {"name": "refused", "mode": "vepa"}  # played nodes refuse it, as an older release might
@@ -29,10 +30,24 @@ def part_of(spec, name):
     return set().union(*(span(f"{r['rangeStart']}-{r['rangeEnd']}") for r in ranges))
 
 
+def gateway_of(spec, name):
+    [pool] = (p for p in spec["addressPools"] if p["name"] == name)
+    [gateway] = {each["gateway"] for each in pool["ranges"] + pool.get("subnets", [])}
+    return gateway
+
+
 def condition(kind, failure, message="", **more):
     """failure: the reason for which it is False."""
     same = {"type": kind, "message": message, "lastTransitionTime": "2026-01-01T00:00:00Z"}
     return same | {"status": str(not failure), "reason": failure or "Good"} | more
+
+
+def run_test_of_chart(played, rundir):
+    access = played.cluster.kubeconfig(rundir / "tester", token_file=played.operator.token)
+    access.chmod(0o644)
+    argv = [BUILD / "operatord", f"--kubeconfig={access}", f"--user={USER}", "--wait-applied=60"]
+    argv.append("--cluster-config=all")
+    return subprocess.run(argv, capture_output=True, text=True, timeout=50, check=False)
 
 
 @dataclasses.dataclass
@@ -44,6 +59,7 @@ class Machine:
     lack_codes: tuple = ()  # which release 0.5.0 does not report
     once_offered: dict = dataclasses.field(default_factory=dict)  # what marks a network as lost
     spec: dict = dataclasses.field(default_factory=dict)  # that it runs
+    routers: tuple | None = None  # the gateways that answer its pods; None: all
     pods: list = dataclasses.field(default_factory=list)  # their addresses
     waiting: list = dataclasses.field(default_factory=list)  # the networks of pods without one
 
@@ -63,6 +79,15 @@ class Machine:
             else:
                 self.waiting.append(name)
 
+    def cut_off(self):
+        """The condition Applied if its pods have a silent gateway."""
+        for name in self.networks() if self.pods and self.routers is not None else ():
+            if (gateway := gateway_of(self.spec, name)) not in self.routers:
+                lacks = [{"code": "pods-cut-off", "entry": name, "subject": str(len(self.pods))}]
+                message = f"network {name}: the gateway {gateway} is silent"
+                return condition("Applied", "PodsCutOff", message, lacks=lacks)
+        return None
+
     def conditions(self, is_refused):
         problem = {"problem": "no parent"} | self.once_offered
         lacking = {name: problem for name in self.networks() if name not in self.offered()}
@@ -72,7 +97,8 @@ class Machine:
         codes = {"lacks": [{"code": code} for code in self.lack_codes]} if self.lack_codes else {}
         return [
             condition("Accepted", is_refused and "Invalid"),
-            condition("Applied", "Degraded" if self.lack else unavailable, self.lack, **codes),
+            self.cut_off()
+            or condition("Applied", "Degraded" if self.lack else unavailable, self.lack, **codes),
             condition("NetworksOffered", unavailable, networks=networks),
             condition("PodsHaveAddresses", wants and "PodWaits", **wants),
         ]

@@ -6,18 +6,31 @@ from concurrent.futures import ThreadPoolExecutor
 import mprpc
 
 
-def start(node, played, world, *networks, wait=30, statd=()):
-    played.configure(*networks)
-    played.operator.start("operatord", "--max-unavailable", 1)
+def start_daemons(node, world, wait=30, statd=()):
     node.statd = node.start_statd("--prepare-wait", str(wait), *statd)
     node.start_netnsd(via=world.node.inside())
     node.start_macvlan(via=world.node.inside())
     node.start_draplugind()
     node.plugin = node.kubelet()
     node.plugin.register()
+
+
+def start(node, played, world, *networks, wait=30, statd=()):
+    played.configure(*networks)
+    played.operator.start("operatord", "--max-unavailable", 1)
+    start_daemons(node, world, wait, statd)
     played.wait(lambda: node.published() and node.conditions())
     for network in networks:
         node.template(network["name"], network["name"])
+
+
+def run_pod(node, world, name):
+    claim = node.pod_with_claim(name, "lan")
+    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
+    (user,) = claim["status"]["reservedFor"]
+    sandbox = world.pod()
+    node.hook.call("pod.attach", {"podUID": user["uid"], "sandboxID": name}, [sandbox.fd])
+    return sandbox
 
 
 def refusals(node, played, network, names):

@@ -5,7 +5,7 @@ import pytest
 
 from lan_node import next_hop
 from operator_netclaim import NODES
-from real_node import start
+from real_node import run_pod, start
 from world import LAN_SUBNETS, OUTSIDE, ROUTER
 
 ONE_VERSION = True
@@ -25,15 +25,6 @@ BY_ROUTER = ("net1", ROUTER[0])
 def range_of_db(node, first, last):
     ends = {"rangeStart": f"192.0.2.{first}", "rangeEnd": f"192.0.2.{last}"}
     return {"subnet": LAN_SUBNETS[0], "statefulSet": f"{node.namespace}/db"} | ends
-
-
-def run_pod(node, world, name):
-    claim = node.pod_with_claim(name, "lan")
-    node.hook.call("claim.prepare", node.ref(claim), timeout=60)
-    (user,) = claim["status"]["reservedFor"]
-    sandbox = world.pod()
-    node.hook.call("pod.attach", {"podUID": user["uid"], "sandboxID": name}, [sandbox.fd])
-    return sandbox
 
 
 def pool_of(node):

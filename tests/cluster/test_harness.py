@@ -190,6 +190,7 @@ def test_clean_leaves_nothing(cluster, namespace):
     make_class(cluster)
     make_template(cluster, namespace, "nic")
     make_claim(cluster, namespace, "unused")
+    make_template(cluster, cluster.make_namespace(), "without-pods")
     cluster.make_pod(namespace, "p", {"net": {"template": "nic"}})
     cluster.wait_bound(namespace, "p")
 

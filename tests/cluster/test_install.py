@@ -169,6 +169,13 @@ def test_values():
     assert pod["tolerations"] == [] and pod["nodeSelector"] == {"network": "fast"}
 
 
+@pytest.mark.parametrize("seconds", ["0", "0.5", "30"])
+def test_watch_interval(seconds):
+    objects = rendered("--set-json", f"watchInterval={seconds}", "--set", "extraArgs.statd={--log-level=debug},monitoring.podMonitor.enabled=true",
+                       "--api-versions", "monitoring.coreos.com/v1", "--api-versions", "monitoring.coreos.com/v1/PodMonitor")
+    assert containers(objects)["statd"]["args"][-3:-1] == [f"--watch-interval={seconds}", "--log-level=debug"]
+
+
 def test_networks(cluster, tmp_path):
     """The chart turns on what they need, and its classes are those that statctl prints."""
     networks = [{"name": "lan", "dhcp": True}, {"name": "1", "type": "sriov", "parent": "ens2f*", "vlan": 20, "parameters": {"interface": {"mtu": 9000}}}]

@@ -89,7 +89,12 @@ def test_pods(cluster, node, plugin):
 
     since = cluster.mark()
     headings, *rows = table(plugin("-n", space))
-    assert len([call for call in cluster.calls(USER, since) if call.verb == "list"]) == 7
+    lists = [
+        call.resource
+        for call in cluster.calls(USER, since)
+        if (call.verb, call.code) == ("list", 200)
+    ]
+    assert len(lists) == 8, " ".join(lists)  # a pod waits, so the ClusterConfigs are among them
     assert headings == HEADINGS
     assert [row[:5] for row in rows] == [
         ["limit", node.node, "fast-net", "-", "-"],
@@ -115,7 +120,7 @@ def test_pods(cluster, node, plugin):
         done = plugin(*words)
         assert table(done) == [] and done.stderr.startswith("No pod has or waits for a device")
     done = plugin("-n", space, user="stranger")
-    assert (done.returncode, done.stdout) == (1, "") and "forbidden" in done.stderr
+    assert (done.returncode, done.stdout) == (1, "") and "you may not read" in done.stderr
 
 
 def test_explain_names_what_the_scheduler_does_not(cluster, node, plugin):
@@ -143,7 +148,12 @@ def test_explain_names_what_the_scheduler_does_not(cluster, node, plugin):
 
 def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
     """The test writes the status, with text that statd would not write."""
-    claim = node.pod_with_claim("db-0", "good")
+    node.device_class("fast-net")
+    of_chart = cluster.ok("GET", f"{RESOURCE}/deviceclasses/{node.classes['fast-net']}")
+    node.classes["lan"] = f"lan.{nc.DRIVER}"
+    cluster.create(of_chart | {"metadata": {"name": node.classes["lan"]}})
+    node.template("of-network", "lan", {"podIfName": "net1"})
+    claim = node.pod_with_claim("db-0", "of-network")
     (result,) = claim["status"]["allocation"]["devices"]["results"]
     path = f"{RESOURCE}/namespaces/{node.namespace}/resourceclaims/{claim['metadata']['name']}"
 
@@ -165,6 +175,9 @@ def test_addresses_and_text_of_the_api(cluster, node, plugin, rundir):
     escaped = rf'DeviceLost: "a"\x1b[31m\u009b\t%s\npod\t$(touch {rundir}/ran)'
     assert shown("False", odd) == [[*row, escaped]]
     assert not (rundir / "ran").exists()
+    node.manager.publish([nc.dedicated("dummy7")])
+    node.wait_published("dummy7")
+    assert "its node does not offer the network now" in shown("True", "")[0][5]
     node.manager.publish([])
     node.wait_published()
     assert "netclaim may not run there" in shown("True", "")[0][5]

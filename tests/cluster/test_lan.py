@@ -67,9 +67,9 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     world.node.ip(f"link delete {UPLINK}")
     assert f"its parent {UPLINK} does not exist" in str(node.wait_event("DeviceLost"))
     (entry,) = node.entries(claim)
-    assert [(c["status"], c["reason"]) for c in entry["conditions"]] == [
-        ("False", "DeviceLost")
-    ] * 2
+    assert {c["type"]: (c["status"], c["reason"]) for c in entry["conditions"]} == dict.fromkeys(
+        ("Ready", "NetworkReady", "NetworkHealthy"), ("False", "DeviceLost")
+    )
     world.cable(UPLINK, LAN)
     world.node.ip(f"link set {UPLINK} up")
     assert node.wait_event("DeviceRepaired")["regarding"]["name"] == "web"

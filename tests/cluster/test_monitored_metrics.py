@@ -12,6 +12,7 @@ from controlplane import free_port
 from monitoring_files import ALERTS, TARGETS
 from played_nodes import REFUSED
 from real_node import start
+from world import UPLINK
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-192.168.1.250"}
@@ -39,7 +40,7 @@ def missing_for(query, text, samples):
             if label not in OF_PROMETHEUS:
                 yield from (f"{metric} {label}={v}" for v in {*values.split("|")} - exported)
     grouped = " ".join(re.findall(r"\b(?:by|without|on|ignoring) \((.*?)\)", query))
-    named = re.findall(r"\{\{ ?(?:\$labels\.)?(\w+)", text)
+    named = re.findall(r"(?:\{\{(?=\w+\}\})|\$labels\.|\.Labels\.)(\w+)", text)
     yield from (f"{label} in {query}" for label in {*re.findall(r"\w+", grouped), *named} - labels)
 
 
@@ -66,6 +67,15 @@ def test_all_that_is_used_is_exported(real_node, played, world):
     ids = {"podUID": claim["status"]["reservedFor"][0]["uid"], "sandboxID": "web"}
     node.hook.call("pod.attach", ids, [world.pod().fd])
     samples += samples_at(port)
+
+    def failing():
+        return [s for s in samples_at(port) if s.name == "netclaim_pod_network_failing"]
+
+    world.peer.ip(f"link set far-{UPLINK} down")
+    samples += played.wait(failing)
+    world.peer.ip(f"link set far-{UPLINK} up")
+    played.wait(lambda: not failing())
+    played.wait_status("Complete", '"reason": "Healthy"')
 
     other.is_reachable = False  # it is Ready, and does not answer the next change
     played.configure(LAN, {"name": "second"})

@@ -61,11 +61,12 @@ def test_binding_names_the_namespace(desk):
 
 def test_user_who_may_list_only_pods(desk):
     rules = [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}]
+    rules.append({"apiGroups": [""], "resources": ["pods/exec"], "verbs": ["create"]})
     binding = {"roleRef": {"kind": "ClusterRole", "name": "support"}}
     binding["subjects"] = [{"kind": "User", "name": "support"}]
     for kind, fields in ("clusterroles", {"rules": rules}), ("clusterrolebindings", binding):
         desk.cluster.ok("POST", f"{RBAC}/{kind}", {"metadata": {"name": "support"}, **fields})
-    wait_for(lambda: "forbidden" not in desk.run("devices", "--as=support").stderr, 30, "the role")
+    wait_for(lambda: "may not" not in desk.run("devices", "--as=support").stderr, 30, "the role")
     with_pod(desk, has_host_path=False)
     assert entered(desk, "--as=support") == []
     home = with_pod(desk)

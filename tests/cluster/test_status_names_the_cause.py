@@ -1,12 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the statuses of both kinds of configuration say of networks, in the user's words."""
 
-import subprocess
-
 import pytest
 
-from operator_netclaim import CONFIGS, NODES, USER
-from procs import BUILD
+from operator_netclaim import CONFIGS, NODES
+from played_nodes import run_test_of_chart
 from real_node import refusals, start
 
 ONE_VERSION = True
@@ -55,14 +53,6 @@ def table(cluster, path):
     found = cluster.ok("GET", path, accept="application/json;as=Table;v=v1;g=meta.k8s.io")
     names = [column["name"] for column in found["columnDefinitions"]]
     return {row["cells"][0]: dict(zip(names, row["cells"], strict=True)) for row in found["rows"]}
-
-
-def run_test_of_chart(played, rundir):
-    access = played.cluster.kubeconfig(rundir / "tester", token_file=played.operator.token)
-    access.chmod(0o644)
-    argv = [BUILD / "operatord", f"--kubeconfig={access}", f"--user={USER}", "--wait-applied=60"]
-    argv.append("--cluster-config=all")
-    return subprocess.run(argv, capture_output=True, text=True, timeout=50, check=False)
 
 
 def test_columns_agree_with_the_test_of_the_chart(played, cluster, rundir):

@@ -216,7 +216,9 @@ def test_package_outlives_its_first_token(cluster, node, host, routed_server):
     host.boot()
     wait_ready()
     wait_for(lambda: RENEWED in host.sh("journalctl -u netclaim-statd"), 30, "a renewal")
-    assert host.sh("journalctl --sync; journalctl -q -p warning -u 'netclaim-*'") == ""
+    warnings = host.sh("journalctl --sync; journalctl -q -p warning -u 'netclaim-*'").splitlines()
+    # an older API server lacks that feature, and statd says so
+    assert [line for line in warnings if "DRADeviceTaints" not in line] == []
     prepare("after")
     assert host.path("/etc/netclaim/token").read_text() == first
 

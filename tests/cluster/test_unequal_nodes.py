@@ -124,7 +124,7 @@ def test_node_that_is_out_of_service(played, plugin):
     played.power_off("a")
     played.wait_status('"held": 10')
     shown = plugin("networks")
-    assert " ".join(shown.splitlines()[1].split()) == "lan 1/2 IPv4 10 0 0 10 0 10"
+    assert " ".join(shown.splitlines()[1].split()) == "lan 1/2 IPv4 10 0 0 10 0 10 warning"
     assert "kubectl netclaim release a" in shown
     assert "held by node a, which is not Ready" in str(played.cluster.get(f"{NODES}/b")["metadata"])
     plugin("release a")

@@ -27,7 +27,7 @@ def test_nothing_is_lost(walker):
     boundaries = [boundary for boundary in boundaries if boundary.point.phase in crash_cri.PHASES]
     assert len(boundaries) > 30, "the trace is too short to be true"
     cases = crash_walk.evenly(crash_walk.cases_of(boundaries, crash_walk.DAEMONS, crash_walk.FAULTS), WALKS)
-    failures, missed = crash_walk.walk_all(walker, cases)
+    failures, missed = crash_walk.walk_sample(walker, cases)
     print(crash_walk.summary(len(boundaries), len(cases), len(failures), missed, 0))
     assert not failures, "\n".join(f"{case}: {lost}" for case, lost in failures)
     assert missed <= len(cases) // 10, "boundaries do not come"

@@ -23,7 +23,7 @@ def walk(kind, methods, count):
         chosen = [boundary for boundary in boundaries if any(m in str(boundary) for m in methods)]
         assert all(any(method in str(boundary) for boundary in chosen) for method in methods)
         every = crash_walk.cases_of(chosen, crash_walk.daemons_of(walker.manager), ["kill"])
-        failures, missed = crash_walk.walk_all(walker, crash_walk.evenly(every, count))
+        failures, missed = crash_walk.walk_sample(walker, crash_walk.evenly(every, count))
     assert not failures, "\n".join(f"{case}: {lost}" for case, lost in failures)
     assert missed <= count // 4, "boundaries do not come"
 

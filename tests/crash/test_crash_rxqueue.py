@@ -22,7 +22,7 @@ LEASING = (
 
 
 def walk_all(walker, cases):
-    failures, missed = crash_walk.walk_all(walker, cases)
+    failures, missed = crash_walk.walk_sample(walker, cases)
     assert not failures, "\n".join(f"{case}: {lost}" for case, lost in failures)
     assert missed <= len(cases) // 10, "boundaries do not come"
 

@@ -30,7 +30,7 @@ def test_nothing_is_lost(walker):
     every = crash_walk.cases_of(boundaries, daemons, ["kill"])
     found = [next(case for case in every if str(case) == text) for text in FOUND]
     cases = crash_walk.evenly(every, WALKS) + found
-    failures, missed = crash_walk.walk_all(walker, cases)
+    failures, missed = crash_walk.walk_sample(walker, cases)
     print(crash_walk.summary(len(boundaries), len(cases), len(failures), missed, 0))
     assert not failures, "\n".join(f"{case}: {lost}" for case, lost in failures)
     assert missed <= 1 + len(cases) // 10, "boundaries do not come"

@@ -56,7 +56,9 @@ def test_ping_goes_on_while_either_port_is_down(node):
         wait_for(lambda: answers() >= before + 3, 60, "answers to the ping")
 
     def members():
-        return sorted(row["carrier"] for row in statctl(node, "traffic")["allocations"])
+        """Without a member that was not read in time, as while its driver resets it."""
+        rows = statctl(node, "traffic")["allocations"]
+        return sorted(row["carrier"] for row in rows if "carrier" in row)
 
     def faulty():
         return {row["Name"] for row in statctl(node, "devices")["devices"] if row.get("Faults")}

@@ -116,6 +116,7 @@ RECORDS = {
                                     "ClaimNamespace": "default", "ClaimName": "c1", "PodUID": POD_UID, "PodName": "app",
                                     "PodClaimName": "nic", "Attributes": {"kind": {"string": "dummy"}},
                                     "ClaimGeneration": 1, "Since": 1}]}),
+    "config": ({}, {"spec": {"pools": [{"name": "net"}]}, "clusterID": UID}),
     "pools": ({}, {"pools": [{"name": "net", "filter": {"ifNames": ["dummy0"]}, "devices": ["dummy0"],
                               "allocated": []}], "unmatched": ["dummy1"]}),
 }

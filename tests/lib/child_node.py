@@ -20,7 +20,6 @@ class ChildNode(AdapterNode):
         self.tree = SysfsTree(rundir / "sys")
         world.cable(PARENT)
         world.node.ip(f"link set {PARENT} up")
-        world.node.links()  # has the kernel update the carrier now
 
     def start(self, *ifaces, sriov=None, address_pools=(), statd=(), spec=None):
         """ifaces: of the manager's configuration, by default four children of PARENT. spec: more

@@ -4,6 +4,7 @@ import subprocess
 
 from nsfd import Netns
 from procs import wait_for
+from settling import settle_links
 
 SERVER = "10.8.0.1"
 FOREVER = 0xffffffff
@@ -39,6 +40,7 @@ class Dhcpd:
         argv = ["/usr/sbin/dnsmasq", "--keep-in-foreground", "--conf-file=/dev/null", "--port=0", f"--interface={self.link}",
                 "--user=root", f"--dhcp-range={addresses},255.255.255.0,{lease}", f"--dhcp-leasefile={self.leases}", "--pid-file=",
                 "--no-ping", "--log-dhcp", "--log-facility=-", *more]
+        settle_links(self.netns)
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(self.netns.inside(*argv), stdout=log, stderr=log)
         wait_for(lambda: "sockets bound" in self.log() or "DHCP, IP range" in self.log(), 10, self.log)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Netlink messages as bytes: netlink(7) and rtnetlink(7)."""
 
+import contextlib
 import ctypes
 import dataclasses
 import os
@@ -105,18 +106,22 @@ def get_link(sock, index=0, name=""):
     return Link(answer.body) if answer.type == NEWLINK else None
 
 
-def open_in(namespace, protocol=socket.NETLINK_ROUTE, groups=0):
-    """A socket in the network namespace. Only this thread enters it, for a moment.
-
-    With groups=None it is not bound.
-    """
+@contextlib.contextmanager
+def entered(namespace):
+    """Only this thread is in the network namespace meanwhile."""
     with open("/proc/thread-self/ns/net", "rb") as own, open(namespace.path, "rb") as other:
         if _libc.setns(other.fileno(), 0) < 0:
             raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
         try:
-            sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
+            yield
         finally:
             _libc.setns(own.fileno(), 0)
+
+
+def open_in(namespace, protocol=socket.NETLINK_ROUTE, groups=0):
+    """A socket in the network namespace. With groups=None it is not bound."""
+    with entered(namespace):
+        sock = socket.socket(socket.AF_NETLINK, socket.SOCK_RAW, protocol)
     sock.setsockopt(socket.SOL_SOCKET, 33, 16 << 20)  # SO_RCVBUFFORCE
     if groups is not None:
         sock.bind((0, groups))

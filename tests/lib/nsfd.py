@@ -9,6 +9,8 @@ import socket
 import struct
 import subprocess
 
+from settling import settle
+
 CLONE_NEWNET = 0x40000000
 SIOCGSKNS = 0x894C
 NETLINK_KOBJECT_UEVENT = 15
@@ -56,7 +58,9 @@ class Netns:
         return subprocess.run(self.inside(*argv), check=True, capture_output=True, text=True).stdout
 
     def ip(self, text):
-        return self.run("ip", *text.split())
+        output = self.run("ip", *text.split())
+        settle(self, text)
+        return output
 
     def links(self):
         """name -> link, as iproute2 shows it."""

@@ -77,3 +77,15 @@ class PlanningNode(Machine):
         settings = "ifindex", "ifname", "flags", "mtu", "master", "address", "promiscuity"
         kept = [{name: link.get(name) for name in settings} for link in links]
         return kept, self.host.ip("-4 route show table all"), self.host.run("tc", "qdisc")
+
+
+def plan_of_node(node, config, via=(), more=()):
+    """The record that the node's agent sends to the plugin."""
+    options = "--runtime-dir", node.runtime_dir
+    argv = node.host.inside(*via, BUILD / "statctl", *options, "agent", *more)
+    request = json.dumps({"plan": config})
+    done = subprocess.run(
+        argv, input=request, capture_output=True, text=True, timeout=patient(60), check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return json.loads(done.stdout)["node"]

@@ -2,6 +2,8 @@
 """What a claim can ask of its link in the pod, and what ip(8) says there when it has it."""
 import json
 
+from procs import wait_for
+
 MAC = "02:00:00:00:00:09"
 ADDRESSES = {"interface": {"addresses": ["10.5.0.2/24", {"address": "fd05::2/64", "noDAD": True}]}}
 # option -> (claim's parameters, [(arguments of ip -d -j, a part of its answer)])
@@ -77,6 +79,7 @@ def dress_routing(ip, name, number=0):
     ip(f"route add 10.67.{number}.0/24 dev {name} src 10.66.{number}.2 mtu 1300 metric 7")
     ip(f"route add 10.68.{number}.0/24 via 10.66.{number}.9 dev {name} proto static initcwnd 20")
     ip(f"route add 10.69.{number}.0/24 via 10.9.9.9 dev {name} onlink table 77")
+    wait_for(lambda: ip(f"-6 addr show dev {name} to fd66:{number}::1 -tentative"), what="a source address that is not tentative")
     ip(f"-6 route add fd67:{number}::/64 via fd66:{number}::9 dev {name} src fd66:{number}::1 metric 9")
     ip(f"neigh add 10.66.{number}.9 lladdr {MAC} dev {name}")
     ip(f"neigh add fd66:{number}::9 lladdr {MAC} dev {name} router")

@@ -191,6 +191,12 @@ class Process:
         except FileNotFoundError:
             return ""  # the test's directory is gone already
 
+    @property
+    def complaints(self):
+        """The log's warnings and errors, except that with which each sanitized daemon starts."""
+        lines = re.findall(r"^\S+ (?:warn|error) .*", self.log, re.MULTILINE)
+        return [line for line in lines if "this sanitized build" not in line]
+
     def keep_log(self):
         """Its file may go now."""
         self.kept_log = self.log

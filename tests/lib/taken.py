@@ -11,11 +11,13 @@ import procs as procs_module
 from sysfs_tree import SysfsTree
 
 ATTEMPTS = procs_module.BUILD / "tests/lib/attempts"
-FILES = ("root/authorized_keys", "root/program", "kubelet/pki/kubelet-client-current.pem", "run/state/claims/uid.json")
+FILES = ("root/authorized_keys", "root/program", "kubelet/pki/kubelet-client-current.pem", "run/state/claims/uid.json",
+         "token/token")
 SOCKETS = ("run/front.sock", "run/manager.sock", "nri/nri.sock", "root/containerd.sock")
 ABSTRACT = f"netclaim-attempt-{os.getpid()}"
 DIRECTORIES = {"kubelet-dir": "kubelet", "cdi-dir": "cdi", "devinfo-dir": "devinfo", "runtime-dir": "run", "state-dir": "run/state",
-               "claims-dir": "claims", "nri-dir": "nri", "netns-dir": "netns", "access-dir": "access"}
+               "claims-dir": "claims", "nri-dir": "nri", "netns-dir": "netns", "access-dir": "access",
+               "token-dir": "token"}
 
 
 def listen(address):
@@ -36,7 +38,7 @@ class Node:
             (directory / path).touch(0o600)
         os.chmod(directory, 0o755)
         uid, gid = map(int, procs_module.STATD_USER.split(":"))
-        for path in ("run/state", "run/state/claims", "run/state/claims/uid.json", "claims"):
+        for path in ("run/state", "run/state/claims", "run/state/claims/uid.json", "claims", "token", "token/token"):
             os.chown(directory / path, uid, gid)
         SysfsTree(directory / "sys")
         self.places = {**{name: str(directory / path) for name, path in DIRECTORIES.items()},

@@ -28,6 +28,7 @@ import subprocess
 
 import netns
 import nsfd
+from settling import settle, settle_links
 
 UPLINK = "uplink0"
 # Each pair is an IPv4 and an IPv6 address.
@@ -90,6 +91,7 @@ POD_LINKS = {"lo", "eth0"}
 FIRST_INDEX = 1_000_000  # of the pairs of eth0: above those of all other links
 
 _pod_numbers = itertools.count()
+_peers = []  # of the Worlds that exist
 
 
 def configure(namespace, *commands):
@@ -102,6 +104,13 @@ def configure(namespace, *commands):
         check=False,
     )
     assert done.returncode == 0, f"{commands}: {done.stderr}"
+    settle(namespace, " ".join(commands))
+
+
+def settle_switches():
+    """A bridge of the peer forwards to a link some time after that link has come up."""
+    for peer in _peers:
+        settle_links(peer)
 
 
 def _addresses(link, pair, lengths):
@@ -189,15 +198,8 @@ def add_pod_network(pod, node=None, kind="cilium", own=None):
         f"link add {end} index {index} type veth peer name eth0 index {index + 1} netns {pod.path}",
         *on_node,
     )
-    configure(
-        pod,
-        "link set lo up",
-        *in_pod,
-        "address add fe80::2/64 dev eth0 nodad",
-        "link show eth0",  # has the kernel update the link's state now, not up to a second later
-    )
-    if kind == "flannel":
-        configure(node, f"link show {end}", "link show cni0")
+    configure(pod, "link set lo up", *in_pod, "address add fe80::2/64 dev eth0 nodad")
+    settle_links(node)
     return own
 
 
@@ -219,12 +221,14 @@ class NamedPod(netns.Netns):
 
 def reaches(namespace, address):
     """Whether one ping from this namespace is answered within a second."""
+    settle_switches()
     ping = ["nsenter", f"--net={namespace.path}", "/bin/busybox", "ping", "-c1", "-W1", address]
     return subprocess.run(ping, capture_output=True, check=False).returncode == 0
 
 
 def source_seen(client, server, address, source="", seconds=3):
     """Connects by TCP. Returns the client's address as the server sees it, or None."""
+    settle_switches()
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     with server.entered():
         listener = socket.create_server(("", 0), family=family)
@@ -256,7 +260,7 @@ def add_guest(pod, guest, address, mac="02:00:00:00:99:01"):
         "link set k6t-net1 up",
     )
     configure(guest, "link set lo up", f"address add {address} dev eth0", "link set eth0 up")
-    configure(pod, "link show tap1", "link show net1-nic")
+    settle_links(pod)
 
 
 class World(contextlib.ExitStack):
@@ -267,6 +271,8 @@ class World(contextlib.ExitStack):
         self.network = network
         self.node = self.enter_context(nsfd.Netns())
         self.peer = self.enter_context(nsfd.Netns())
+        _peers.append(self.peer)
+        self.callback(_peers.remove, self.peer)
         configure(
             self.peer,
             "link set lo up",
@@ -296,7 +302,7 @@ class World(contextlib.ExitStack):
         self.node.run("nft", BPF_RULES if network == CILIUM_BPF else NODE_RULES)
         if network == CILIUM_BPF:
             self._add_cilium_host()
-        configure(self.peer, f"link show far-{UPLINK}", f"link show {LAN}")
+        settle_links(self.peer)
         if network == "flannel":
             configure(
                 self.node,
@@ -346,9 +352,8 @@ class World(contextlib.ExitStack):
             *_addresses(UPLINK, addresses, (24, 64)),
             f"address add fe80::{addresses[1].rpartition(':')[2]}/64 dev {UPLINK} nodad",
             *(f"route add default via {router}" for router in ROUTER),
-            f"link show {UPLINK}",
         )
-        configure(self.peer, f"link show far-{name}")
+        settle_links(self.peer)
         self.peer.run("sysctl", "-w", *FORWARDING)
         return made
 

@@ -57,7 +57,9 @@ def chart(cluster):
 
 @pytest.fixture
 def workloads(cluster, chart):
-    """Afterwards the objects that have the label of lan_pods.py are deleted, and their devices are
-    free."""
+    """Begins when netclaim's pods are up to date and Ready: the test before may have ended with a
+    boot or an upgrade. Afterwards the objects that have the label of lan_pods.py are deleted, and
+    their devices are free."""
+    cluster.shell(demo.ROLLOUT)
     yield
     lan_pods.delete_all(cluster)

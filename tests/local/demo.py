@@ -90,7 +90,8 @@ def stay(cluster: LocalCluster, done: int) -> None:
     in_lan = f"nsenter --net=/proc/{os.getpid()}/ns/net"
     registry = f"{cluster.host}:{REGISTRY_PORT}"
     deploy = f"make deploy REGISTRY={registry} SKOPEO_ARGS=--dest-tls-verify=false"
-    say(f"To be a host of its LAN:  {in_lan} ping 192.168.1.200")
+    pod_address = cluster.address_of(next(iter(cluster.pods_of("peer"))))
+    say(f"To be a host of its LAN:  {in_lan} ping {pod_address}")
     for node in local_cluster.NODES:
         say(f"To enter {node}:   nsenter --target={cluster.init_of(node)} --all bash")
     say(f"To install a new build:   {in_lan} {deploy}")

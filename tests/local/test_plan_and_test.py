@@ -120,6 +120,19 @@ def test_plan_names_what_a_node_can_know(cluster, switch):
     assert status == 1 and "10.8.0.1" in printed, printed
 
 
+def test_plan_counts_the_pods_of_all_nodes(cluster):
+    """Each node has room for its own pods in the two addresses, and the cluster has not."""
+    lan_pods.create_pod(cluster, "third")
+    lan_pods.wait_running(cluster, "third")
+    for change, expected in ({"range": "192.168.1.100-101"}, 1), ({"count": 1}, 1), ({}, 0):
+        values = write_values(cluster, [LAN | change])
+        status, printed = plugin(cluster, f"plan {values} -o json")
+        [lan] = json.loads(printed)["networks"]
+        assert len(lan["pods"]["notStartingAgain"]) == expected, printed
+        assert (status, lan["result"]) == ((4, "bad") if expected else (0, "good")), printed
+    lan_pods.delete(cluster, "third")
+
+
 def drop_foreign_macs(cluster, name, ports):
     """As a hypervisor does: a port gets only the frames for its node's address, and broadcasts."""
     for port, node in zip(ports, NODES, strict=True):
@@ -159,10 +172,12 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     for node in NODES:
         cluster.on_node("ip link add lab up type bridge && ip link set member master lab", node)
     other_range = {"range": "192.168.1.210-192.168.1.219"}
+    other_subnet = {"subnet": "10.20.0.0/24", "gateway": "10.20.0.1"}
     mistakes = {
-        "subnet": (routed("eth0", 20), "is outside the subnet 10.20.0.0/24"),
+        "subnet": (other_subnet, "is outside the subnet 192.168.1.0/24"),
         "gateway": (LAN | other_range | {"gateway": "192.168.1.2"}, "192.168.1.2 does not answer"),
-        "macs": (routed("strict", 21), "may drop frames with other MAC addresses"),
+        "guard": (LAN | {"range": "192.168.1.240-249"}, "answers the node's IP packets"),
+        "macs": (routed("strict", 21), "allow further MAC addresses"),
         "frames": (routed("narrow", 22), "packets of more than 150"),
         "cable": (routed("halved", 23), "the fault is on that node's side"),
     }
@@ -174,6 +189,8 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     networks = {name: fields | {"name": name} for name, (fields, _) in mistakes.items()} | healthy
     networks["walled"] = {"subnet": "10.27.0.0/24", "ingress": [{"ports": [{"port": 80}]}]}
     networks = [LAN, *named(networks), {"name": "dns", "address": "192.168.1.53/24"}]
+    guard = "type filter hook input priority 0; ip saddr 192.168.1.240-192.168.1.249 drop;"
+    subprocess.run(["nft", f"table ip guard {{ chain in {{ {guard} }}; }}"], check=True)
     try:
         status, printed = plugin(cluster, f"plan {write_values(cluster, networks)}")
         assert status == 0, printed
@@ -181,6 +198,7 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
         cluster.shell(HELM_TEST)
         status, printed = plugin(cluster, "test -o json", "busybox")
     finally:
+        subprocess.run(["nft", "delete table ip guard"], check=True)
         for node in NODES:
             cluster.on_node("ip link delete lab", node)
     assert status == 4, printed
@@ -190,13 +208,30 @@ def test_test_names_what_only_packets_show(cluster, switch, upgrade):
     failed = reasons_by_network(printed, "bad")
     for name, (_, cause) in mistakes.items():
         assert cause in failed[name], failed
+    assert "outside the subnet" not in failed["macs"] + failed["cable"]  # on second adapters
     assert not failed["walled"], failed  # its pods answer ARP, but no ping
     assert "fixed address" in reasons_by_network(printed, "not-checked")["dns"]
     for row in rows:
         if row["network"] in ("lan", *healthy):
             results = [row[check]["result"] for check in ("address", "router", "otherNode", "mtu")]
-            assert results == ["good"] * 4, json.dumps(row)
+            router = "not-checked" if row["network"] == "alone" else "good"
+            assert results == ["good", router, "good", "good"], json.dumps(row)
             assert row["mtu"]["summary"] == ("9000" if row["network"] == "jumbo" else "1500")
+
+
+@pytest.mark.second_tier("plan and test")
+def test_quick_start_with_the_subnet_of_another_lan(cluster, upgrade):
+    """An isolated network may be intended, so it is no failure."""
+    upgrade(LAN | {"subnet": "192.168.0.0/24", "range": "192.168.0.200-239"})
+    lan_pods.create_pod(cluster, "web")
+    lan_pods.wait_running(cluster, "web")
+    argv = ["/bin/busybox", "ping", "-c", "1", "-W", "2", "-I", ROUTER, cluster.address_of("web")]
+    assert subprocess.run(argv, capture_output=True, check=False).returncode != 0
+    status, printed = plugin(cluster, "test lan -o json")
+    tested = json.loads(printed)
+    assert (status, tested["result"]) == (0, "not-checked"), printed
+    assert not any(row["outsideHostAnswered"] for row in tested["tests"])
+    assert "outside the subnet 192.168.1.0/24" in reasons_by_network(printed, "not-checked")["lan"]
 
 
 @pytest.mark.second_tier("plan and test")
@@ -218,7 +253,8 @@ def test_network_without_and_with_a_dhcp_server(cluster, upgrade):
 def test_ctrl_c_leaves_nothing(cluster):
     path = cluster.desk / "group"
     script = f"exec setsid sh -c 'echo $$ >{path}; exec k8s/kubectl-netclaim test'"
-    with cluster.started("bash", "-c", script) as test:
+    # a background job starts with SIGINT ignored, and a shell cannot trap it then
+    with cluster.started("env", "--default-signal=INT", "bash", "-c", script) as test:
         wait_for(lambda: own_objects(cluster), 30, "the pods of the test")
         with contextlib.suppress(ProcessLookupError):
             os.killpg(int(path.read_text()), signal.SIGINT)

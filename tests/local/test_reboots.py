@@ -108,6 +108,31 @@ def test_mistake_in_another_network_does_not_keep_pods_down(cluster):
 
 
 @LONG
+def test_router_that_dies_while_the_node_is_off(cluster, request):
+    router, node = "10.42.0.1", NODES[1]
+    own = f"{router}/24 dev br0"
+    ip(f"address add {own}")
+    request.addfinalizer(lambda: ip(f"address flush dev br0 to {router}"))
+    apply(cluster, {"name": "storage", "subnet": "10.42.0.0/24", "gateway": router})
+    address = start_pod(cluster, "db", "storage")
+    known = "-ojsonpath={.status.conditions[*].knownRouters[*].address}"
+    wait_for(lambda: router in cluster.kubectl("get", "ndnc", node, known), 30, "the router")
+
+    cluster.power_off(node)
+    ip(f"address delete {own}")
+    cluster.power_on(node)
+    wait_started(cluster, "db")
+
+    def is_reported():
+        return "RouterLost" in cluster.shell("k8s/kubectl-netclaim pods || true")
+
+    wait_for(is_reported, SECONDS, "the report")
+    ip(f"address add {own}")
+    assert answers(address)
+    wait_for(lambda: not is_reported(), SECONDS, "the end of the report")
+
+
+@LONG
 def test_address_and_parent_belong_to_the_same_segment(cluster, request):
     def plug(node, port):
         peer = f"peer name eth1 netns {cluster.init_of(node)}"

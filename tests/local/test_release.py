@@ -28,8 +28,9 @@ def test_update_under_a_ping(cluster, tmp_path):
     cluster.kubectl("rollout", "status", "deployment/peer", "--timeout=5m")
     left, right = cluster.pods_of("peer")
     assert runs(cluster, last.build)
-    planned = cluster.shell(f"k8s/kubectl-netclaim plan k8s/lan/values.yaml --image={IMAGE}")
-    assert "lan: new; 2 of 2 nodes can offer it" in planned
+    in_force = "k8s/examples/cluster-lan.yaml"
+    planned = cluster.shell(f"k8s/kubectl-netclaim plan {in_force} --image={IMAGE}")
+    assert "pool cluster-lan: unchanged; 2 of 2 nodes can offer it" in planned
     assert "2 with devices, 0 with a problem" in cluster.shell("k8s/kubectl-netclaim summary")
     assert "Wrote" in cluster.shell(f"k8s/kubectl-netclaim report {tmp_path}/report.tar.gz")
     assert cluster.shell("k8s/kubectl-netclaim status").count("serving") == 2

@@ -38,7 +38,7 @@ def ready_drivers(cluster):
 def test_pods_that_are_created_meanwhile(cluster, _round):
     """One when the node's old pod is told to end, one when draplugind has ended, and one when the
     new pod exists. Neither node's new pod gives a Warning."""
-    old = ready_drivers(cluster)[NODE]
+    old = wait_for(lambda: ready_drivers(cluster).get(NODE), SECONDS, "a ready pod of netclaim")
 
     def on_node():
         return [

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/wire/api.h"
+#include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_splice.h"
 #include "tests/unit/records.h"
@@ -248,11 +249,11 @@ static const struct refusal {
 		"requests[3]: \"nope\" is not a request of the claim; its requests are: gpu, net, net/fast"},
 	/* parameters */
 	{{.configs = CONFIG("", "'podIfNam': 'net1'")},
-		AT_NET CONFIG_AT "parameters.podIfNam: is not a field of device configuration; these "
-				 "are: podIfName, bond, interface, routes"},
+		AT_NET CONFIG_AT "parameters.podIfNam: is not a field of device configuration; did you "
+				 "mean podIfName? The fields are: podIfName, bond, interface, routes"},
 	{{.results = RESULT("net", "vf0", ""), .configs = CONFIG("'net'", "'vlann': 42")},
 		"request net, device vf0]\n" CONFIG_AT "parameters.vlann: is not a field of device "
-		"configuration; these are: podIfName, bond"},
+		"configuration; did you mean vlan? The fields are: podIfName, bond"},
 	{{.configs = CONFIG("", "'podIfName': 'a', 'podifname': 'b'")},
 		"parameters.podIfName: is there twice: podifname is the same name"},
 	{{.configs = "{'source': 'FromClass', 'opaque': {'driver': '" DRIVER
@@ -749,6 +750,47 @@ START_TEST(test_bond_needs_one_member_with_a_carrier)
 }
 END_TEST
 
+/* The problems of an attached device, and its three conditions as STATUS REASON. */
+static const struct {
+	enum problem_kind first, second;
+	bool is_carried; /* it is a member of a bond whose other member works */
+	const char *conditions;
+} failures[] = {
+	{PROBLEM_OUTDATED, PROBLEM_NOT_RENEWED, false, "True LeaseLost, True Attached"},
+	{PROBLEM_NO_LEASE, PROBLEM_NO_LEASE, false, "True LeaseLost, True Attached"}, /* the pod has kept its address */
+	{PROBLEM_LOST, PROBLEM_FAILED, false, "False DeviceLost, False DeviceLost, False DeviceLost"},
+	{PROBLEM_LOST, PROBLEM_LOST, true, "False DeviceLost, False DeviceLost"},
+	{PROBLEM_NO_CARRIER, PROBLEM_ROUTER_LOST, false, "True NoCarrier, False NoCarrier, False NoCarrier"},
+	{PROBLEM_NO_CARRIER, PROBLEM_NO_CARRIER, true, "True Ready, True Attached"},
+	{PROBLEM_ROUTER_SILENT, PROBLEM_FILTER, false, "True RouterSilent, False RouterSilent, False RouterSilent"},
+	{PROBLEM_ROUTER_LOST, PROBLEM_OUTDATED, false, "True RouterLost, True Attached, False RouterLost"},
+	{PROBLEM_ROUTER_LOST, PROBLEM_NO_CARRIER, true, "True RouterLost, True Attached, False RouterLost"},
+	{PROBLEM_ROUTER_LOST, PROBLEM_CONFLICT, false, "True AddressConflict, True Attached, False AddressConflict"},
+	{PROBLEM_ROUTER_LOST, PROBLEM_ALTERED, false, "True RouterLost, True Attached, False RouterLost"},
+	{PROBLEM_FILTER, PROBLEM_OUTDATED, false, "True FilterOutdated, True Attached, False FilterOutdated"},
+};
+
+START_TEST(test_one_cause_of_a_failure)
+{
+	struct alloc_row members[2];
+	const struct alloc_row *rows[] = {&members[0], &members[1]};
+	cleanup_buf struct buf found = BUF_INIT;
+	json_auto_t *written = NULL;
+	struct err err = ERR_INIT;
+
+	for (int i = 0; i < 2; i++)
+		make_member(i, i == 0 || failures[_i].is_carried ? "net1" : "net2", &members[i]);
+	(void)problem_set(&members[0], failures[_i].first, "a problem");
+	(void)problem_set(&members[0], failures[_i].second, "a problem");
+	ck_assert_int_eq(claim_status_entries(rows, 2, DRIVER, 0, &written, &err), 0);
+	JSON_FOR_EACH (condition, json_object_get(json_array_get(written, 0), "conditions"))
+		buf_printf(&found, "%s%s %s", found.len ? ", " : "", text_at(condition, "status"), text_at(condition, "reason"));
+	ck_assert_str_eq(found.data, failures[_i].conditions);
+	for (size_t i = 0; i < 2; i++)
+		rec_fini(&rec_alloc_row, &members[i]);
+}
+END_TEST
+
 static const struct {
 	enum problem_kind ended; /* of the first member */
 	size_t n_members;
@@ -945,6 +987,7 @@ int main(void)
 	tcase_add_test(tc, test_size_in_the_status);
 	tcase_add_test(tc, test_addresses_in_the_status);
 	tcase_add_loop_test(tc, test_bond_needs_one_member_with_a_carrier, 0, ARRAY_SIZE(bond_outages));
+	tcase_add_loop_test(tc, test_one_cause_of_a_failure, 0, ARRAY_SIZE(failures));
 	tcase_add_loop_test(tc, test_recovery_is_the_last_transition, 0, ARRAY_SIZE(recoveries));
 	tcase_add_test(tc, test_network_in_the_binary_form);
 	tcase_add_test(tc, test_name_of_a_stale_device);

@@ -443,7 +443,8 @@ static const struct taking swaps[] = {
 		.answered = "10.0.0.11"},
 	{.name = "there is no other",
 		LAN(ONE),
-		"conflict: address pool lan has no free IPv4 address: pods have 0 of them, 02:00:00:00:00:01 answers for 10.0.0.10" GIVE_MORE,
+		"conflict: address pool lan has no free IPv4 address, because another host has its only one: " HOST_MAC
+		" answers for 10.0.0.10. Change the address of that host, or that of the network.",
 		.own = FIRST},
 };
 

@@ -490,7 +490,7 @@ static const char network_examples[] =
 	" 'memlockLimit': ['2Gi', {}], 'parameters': [{'interface': {'mtu': 9000}}, {}],"
 	" 'limits': [[{'vlans': [5]}], {}], 'ingress': [[], {}], 'egress': [[], {}],"
 	" 'definitions': [['default/lan'], {}], 'mtu': [9000, {}], 'gateways': [['10.0.0.1', 'fe80::1'], {}],"
-	" 'dnsServers': [['10.0.0.1'], {}],"
+	" 'dnsServers': [['10.0.0.1'], {}], 'watch': [false, {}],"
 	" 'macSpoofCheck': [true, {}], 'vfPool': ['fast', {'type': 'sriov', 'parent': 'pf0'}],"
 	" 'antiSpoofing': [true, {}], 'routerAdvertisements': [false, {}],"
 	" 'dhcpHostName': ['none', {'dhcp': true}], 'dhcpClientID': ['mac', {'dhcp': true}]}";

@@ -438,6 +438,16 @@ START_TEST(list_that_is_given_up_is_not_in_the_way)
 }
 END_TEST
 
+/* The time has passed while the request waited for RTNL, as during the reset of an adapter. */
+START_TEST(short_list_is_read_however_late)
+{
+	cleanup_nl_msg struct nl_msg *msg = nl_link_request(RTM_GETLINK, NLM_F_DUMP, 0);
+	struct nl_answer late = {.end_ms = 1};
+
+	OK(nl_talk(&nl, msg, &late, &err));
+}
+END_TEST
+
 /* netnsd hands out sockets that it has not bound, or has: both serve. */
 START_TEST(socket_of_somebody_else_acts_where_it_was_opened)
 {
@@ -577,6 +587,7 @@ static Suite *suite(void)
 	tcase_add_test(c, text_that_is_no_address_is_refused);
 	tcase_add_test(c, socket_looks_into_another_namespace);
 	tcase_add_test(c, list_that_is_given_up_is_not_in_the_way);
+	tcase_add_test(c, short_list_is_read_however_late);
 	tcase_add_test(c, socket_of_somebody_else_acts_where_it_was_opened);
 	tcase_add_test(c, only_the_kernel_can_send);
 	tcase_add_test(c, what_came_before_the_socket_was_connected_is_dropped);

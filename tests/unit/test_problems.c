@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "common/wire/api_device.h"
+#include "statd/claims/failure.h"
 #include "tests/unit/unit.h"
 
 #define RATE  "the booked bandwidth is not enforced"
@@ -25,6 +26,18 @@ START_TEST(test_stored_note_of_a_success_is_no_problem)
 	problems_load(&row);
 	ck_assert_uint_eq(row.problems.n, 0);
 	ck_assert_str_eq(row.note, notes[_i]);
+	rec_fini(&rec_alloc_row, &row);
+}
+END_TEST
+
+START_TEST(test_only_a_missing_address_explains_a_lost_router)
+{
+	struct alloc_row row = {.attached_ms = {1, true}, .is_cut_off = {_i, true}};
+
+	ck_assert(problem_set(&row, PROBLEM_ALTERED, "a program has removed something"));
+	ck_assert(problem_set(&row, PROBLEM_ROUTER_LOST, "the router has stopped answering"));
+	ck_assert_int_eq(
+		row_failure(&row, false)->kind.v, _i ? PROBLEM_ALTERED : PROBLEM_ROUTER_LOST);
 	rec_fini(&rec_alloc_row, &row);
 }
 END_TEST
@@ -111,6 +124,7 @@ int main(void)
 	tcase_add_loop_test(tcase, test_lease_and_note_keep_each_other, 0, 2);
 	tcase_add_test(tcase, test_long_note_leaves_room_for_the_lease);
 	tcase_add_loop_test(tcase, test_stored_note_of_a_success_is_no_problem, 0, 2);
+	tcase_add_loop_test(tcase, test_only_a_missing_address_explains_a_lost_router, 0, 2);
 	tcase_add_test(tcase, test_gravest_comes_first);
 	tcase_add_test(tcase, test_message_has_cause_then_cure_then_place);
 	suite_add_tcase(suite, tcase);

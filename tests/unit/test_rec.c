@@ -209,12 +209,10 @@ static const struct {
 	{"{\"sub\":{\"name\":\"a\",\"more\":1}}",
 		"root.sub.more: is not a field of inner; these are: name, count", REC_STRICT},
 	{"{\"sub\":{\"naem\":\"a\"}}",
-		"root.sub.naem: is not a field of inner; these are: name, count; did you mean "
-		"name?",
+		"root.sub.naem: is not a field of inner; did you mean name? The fields are: name, count",
 		REC_STRICT},
 	{"{\"sub\":{\"Name\":\"a\"}}",
-		"root.sub.Name: is not a field of inner; these are: name, count; did you mean "
-		"name?",
+		"root.sub.Name: is not a field of inner; did you mean name? The fields are: name, count",
 		REC_STRICT},
 	{"{\"SUB\":{\"NAME\":\"a\",\"more\":null}}",
 		"root.sub.more: is not a field of inner; these are: name, count",

@@ -121,6 +121,34 @@ START_TEST(pod_that_waits)
 }
 END_TEST
 
+START_TEST(pods_that_fail)
+{
+	json_auto_t *none = json_array(), *failures = json_pack("[{ss ss} {ss ss}]", "cause", "router-lost", "message", "all fail",
+						  "cause", "router-lost", "message", "all fail");
+	struct verdict v = {.generation = 1, .failures = none};
+	json_auto_t *healthy = verdict_status(&v, NULL, NOW_MS), *failing = NULL, *pruned = NULL, *recovered = NULL;
+
+	ck_assert_ptr_null(find_condition(healthy, "NetworksHealthy"));
+	v.failures = failures;
+	failing = verdict_status(&v, healthy, LATER_MS);
+	assert_condition(failing, 1, "Applied", "True", "Applied", NOW);
+	assert_condition(failing, 2, "NetworksHealthy", "False", "RouterLost", LATER);
+	ck_assert_str_eq(field(failing, 2, "message"), "all fail");
+	ck_assert_ptr_null(find_condition(failing, CONDITION_STALLED));
+
+	v.omitted = verdict_optional_members(failing); /* an older CRD */
+	pruned = verdict_status(&v, failing, LATER_MS);
+	ck_assert(pruned && !verdict_optional_members(pruned));
+	ck_assert_ptr_null(verdict_status(&v, pruned, LATER_MS));
+
+	v = (struct verdict){.generation = 1}; /* statd is starting, or pauses */
+	ck_assert_ptr_null(verdict_status(&v, failing, LATER_MS));
+	v.failures = none;
+	recovered = verdict_status(&v, failing, LATER_MS);
+	ck_assert(json_equal(recovered, healthy));
+}
+END_TEST
+
 START_TEST(wants_end)
 {
 	char name[] = "lan", other[] = "gone";
@@ -194,6 +222,7 @@ int main(void)
 	tcase_add_loop_test(tcase, odd_status, 0, 4);
 	tcase_add_test(tcase, long_message);
 	tcase_add_test(tcase, pod_that_waits);
+	tcase_add_test(tcase, pods_that_fail);
 	tcase_add_test(tcase, wants_end);
 	tcase_add_loop_test(tcase, lost_network, 0, ARRAY_SIZE(histories));
 	suite_add_tcase(suite, tcase);

@@ -42,6 +42,25 @@ bool status_waits_for_daemon(const json_t *status)
 	       json_find_by(lacks, "code", LACK_NO_INVENTORY);
 }
 
+const char *status_why_stalled(const json_t *status)
+{
+	const json_t *stalled = find_condition(status, CONDITION_STALLED);
+
+	return str_equal(text_at(stalled, "status"), "True") ? text_at(stalled, "message")
+							     : NULL;
+}
+
+json_t *status_open_fallback(const json_t *status)
+{
+	const json_t *accepted = find_condition(status, CONDITION_ACCEPTED),
+		     *last_good =
+			     json_object_get(accepted ? accepted : status, STATUS_LAST_GOOD);
+
+	return status_why_stalled(status)
+		       ? json_loads(text_at(last_good, SAVED_SPEC), JSON_ALLOW_NUL, NULL)
+		       : NULL;
+}
+
 const json_t *find_condition(const json_t *status, const char *type)
 {
 	return json_find_by(json_object_get(status, "conditions"), "type", type);

@@ -11,22 +11,25 @@
 
 #define CONDITION_ROLLOUT                                                                      \
 	"RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
-#define CONDITION_ACCEPTED "Accepted" /* it also has the list of own_fields.h */
+#define CONDITION_ACCEPTED "Accepted"     /* it also has the list of own_fields.h */
+#define CONDITION_ROUTERS  "knownRouters" /* a member of it, which statd reads after a boot */
 
 /* A member of the status: the addresses that claims have from pools, as texts of spans. statd writes it
  * only if it knows all claims. */
-#define STATUS_IN_USE       "addressesInUse"
+#define STATUS_IN_USE         "addressesInUse"
 /* A member of a ClusterConfig's status: {"count", "names"} of the pods that Multus has left. */
-#define STATUS_LEFT_PODS    "podsLeftByMultus"
+#define STATUS_LEFT_PODS      "podsLeftByMultus"
 /* The reason of the condition Applied if a pool has no part of its ranges, and nothing else is missing. */
-#define REASON_NO_ADDRESSES "AddressesExhausted"
+#define REASON_NO_ADDRESSES   "AddressesExhausted"
 /* A condition that is False while a claim waits for an address from ranges that the operator divides. Its
  * member then lists their subnets. That is no member of the status itself, because a release that does not
  * know it replaces all conditions, but would write the status without end to remove another member. */
-#define CONDITION_ADDRESSES "PodsHaveAddresses"
-#define CONDITION_SUBNETS   "subnets"
+#define CONDITION_ADDRESSES   "PodsHaveAddresses"
+#define CONDITION_SUBNETS     "subnets"
 /* Its field "waiting" maps the names of address pools to the number of claims that wait. */
-#define CONDITION_WAITING   "waiting"
+#define CONDITION_WAITING     "waiting"
+/* Its field that lists those of STATUS_IN_USE that no pod of the node has, but another host or the node itself. */
+#define CONDITION_OTHER_HOSTS "otherHosts"
 
 /* A condition that is False while a network has no device on the node. Its field "networks" lists all networks,
  * each with "name" and, unless it is offered, "problem". "offeredWith" identifies the configuration
@@ -86,6 +89,10 @@ bool has_unconfirmed_withdrawal(const json_t *object);
 const json_t *status_lost_network(const json_t *status);
 /* Whether the node's daemons restart, as during an update. It then offers no network for a moment. */
 bool status_waits_for_daemon(const json_t *status);
+/* The message of CONDITION_STALLED in the status of a ClusterConfig or NodeConfig, or NULL if it is not stalled. */
+const char *status_why_stalled(const json_t *status);
+/* If such an object is stalled, its last good spec. Otherwise, or if it has none, NULL. The caller owns the result. */
+json_t *status_open_fallback(const json_t *status);
 /* NULL if the status has no condition of this type. */
 const json_t *find_condition(const json_t *status, const char *type);
 /* An annotation of any object, or NULL. */

@@ -1,127 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/checks/link_inspect.h"
 
-#include <strings.h>
-
 #include "common/manager/checks/link_ask.h"
 #include "common/manager/checks/link_differences.h"
+#include "common/manager/checks/link_next_hops.h"
 #include "common/manager/checks/link_probe.h"
 #include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
-#include "common/manager/routing/link_router.h"
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 #include "common/wire/api.h"
-
-#define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */
 
 static struct rec_bool known(bool value)
 {
 	return (struct rec_bool){value, true};
 }
 
-static char *text_of(const struct ip_prefix *ip)
-{
-	return ip->bits ? xstrdup(ip_address_text(ip).s) : NULL;
-}
-
-/* --- the router --------------------------------------------------------------------------- */
-
-/* NULL: the node has no address in a subnet with this one. */
-static const struct own_address *node_address_near(const struct node_net *node, struct ip ip)
-{
-	LIST_FOR_EACH (const struct own_address, own, &node->own)
-		if (own_address_has_subnet(own) && ip_compare(own->subnet.first, ip) <= 0 &&
-			ip_compare(ip, own->subnet.last) <= 0)
-			return own;
-	return NULL;
-}
-
-/* The destination's family comes first. A router that is the node itself is not asked. */
-static int find_link_router(const struct link_inspection *k, const struct link_info *link,
-	const struct address_list *addresses, struct link_router *ret, struct err *err)
-{
-	const struct claimed_link own = {.info = link,
-		.config = k->request->allocation->config,
-		.addresses = *addresses};
-	const bool v6_first = ip_prefix_from(k->request->destination).bits == 128;
-
-	for (int i = 0; i < 2; i++) {
-		if (link_router_read(k->pod, k->node, &own, v6_first != i, ret, err) < 0)
-			return -1;
-		if (ret->address.bits && !ip_set_has(&k->node->addresses, ip_of(&ret->address)))
-			return 0;
-	}
-	*ret = (struct link_router){0};
-	return 0;
-}
-
-/* A known host is asked by unicast, so that its entry stays in use meanwhile. */
-static int ask_neighbor(struct nl *nl, int ifindex, const struct ip_prefix *address,
-	const char *known_mac, struct err *err)
-{
-	struct link_neighbor neighbor = {.address = *address};
-
-	(void)snprintf(neighbor.mac, sizeof(neighbor.mac), "%s", known_mac);
-	if (*known_mac)
-		return nl_neighbor_probe(nl, ifindex, &neighbor, err);
-	if (nl_neighbor_remove(nl, ifindex, &neighbor, err) < 0)
-		return -1;
-	return nl_neighbor_resolve(nl, ifindex, address, err);
-}
-
-static int ask_router_from_node(const struct link_inspection *k, const struct ip_prefix *router,
-	struct link_findings *to, struct err *err)
-{
-	const struct own_address *near = node_address_near(k->node, ip_of(router));
-	struct neighbor_entry entry;
-
-	if (!near || ip_prefix_is_link_local(router))
-		return 0;
-	if (nl_neighbor_get(k->host, near->ifindex, router, &entry, err) < 0)
-		return -1;
-	if (entry.is_static)
-		return 0;
-	if (k->request->round.v > ROUND_OF_NODE) {
-		to->router_answers_node = known(entry.is_reachable);
-		return 0;
-	}
-	return ask_neighbor(k->host, near->ifindex, router, entry.mac, err);
-}
-
-/* After the first round the pod asks by broadcast: the router may have another MAC address by now. */
-static int ask_router(const struct link_inspection *k, const struct link_info *link,
-	const struct address_list *addresses, struct link_findings *to, struct err *err)
-{
-	struct neighbor_entry entry;
-	struct link_router found;
-	struct ip_prefix router;
-
-	if (find_link_router(k, link, addresses, &found, err) < 0)
-		return -1;
-	router = found.address;
-	if (!router.bits)
-		return 0;
-	to->router = text_of(&router);
-	if (nl_neighbor_get(k->pod, link->ifindex, &router, &entry, err) < 0)
-		return -1;
-	if (entry.is_static)
-		return 0;
-	if (k->request->round.v == 0)
-		return ask_neighbor(k->pod, link->ifindex, &router, entry.mac, err);
-	to->router_answers = known(entry.is_reachable);
-	if (entry.is_reachable) {
-		to->router_mac = xstrdup(entry.mac);
-		return 0;
-	}
-	if (ask_neighbor(k->pod, link->ifindex, &router, "", err) < 0)
-		return -1;
-	return found.is_from_pod ? 0 : ask_router_from_node(k, &router, to, err);
-}
-
 /* --- other hosts with the same address ---------------------------------------------------- */
 
-/* The node asks in its own subnets, and the link's own answer does not count. The link itself asks by netns.probe. An ipvlan
+/* The node asks in its own subnets, and the pod's own answers do not count. The link itself asks by netns.probe. An ipvlan
  * has the MAC address of its siblings, so their answers cannot be told from its own. */
 static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
 	struct link_findings *to, struct err *err)
@@ -154,7 +51,7 @@ static int ask_for_rivals(const struct link_inspection *k, const struct link_inf
 		rc = link_ask_on_host(
 			k->host, k->host_netns_fd, k->node, NULL, NULL, &ask, &result, err);
 	LIST_FOR_EACH (const struct strmap_entry, answer, &result.answers)
-		if (strcasecmp(answer->value, link->mac) != 0)
+		if (!nl_has_link_with_mac(k->pod, answer->value))
 			strmap_set(&to->rivals, answer->key, answer->value);
 	rec_fini(api_method_info(API_DEVICE_ASK)->result, &result);
 	strlist_fini(&ask.addresses);
@@ -289,7 +186,7 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		return -1;
 	if (r->announces.v)
 		return announce_again(k->pod, link.ifindex, &addresses, err);
-	if (ask_router(k, &link, &addresses, ret, err) < 0)
+	if (link_ask_next_hops(k, &link, &addresses, ret, err) < 0)
 		return -1;
 	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))
 		ret->lacks_uplink = known(true);

@@ -43,5 +43,5 @@ bool suspects_take(struct suspects *s, uint64_t now, struct strlist *to);
 
 static inline bool verdict_is_good(const struct device_verdict *v)
 {
-	return !v->lost && !v->impaired && !v->is_back.v;
+	return !v->lost && !v->impaired && !v->is_back.v && !(v->port && v->port->difference);
 }

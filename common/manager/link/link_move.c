@@ -370,7 +370,8 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.of_node = g->ends->of_node,
 		.max_mtu = g->ends->max_mtu,
 		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses, g->a->has_nodes.v},
-		.answers = &g->ret->answers};
+		.answers = &g->ret->answers,
+		.lost = &g->ret->lost};
 
 	if (link_setup_is_complete(link) || (!link->up && attach_mode(g->a) == ATTACH_UPDATE)) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));

@@ -20,6 +20,7 @@
 #include <strings.h>
 
 #include "common/base/log.h"
+#include "common/manager/link/link_takeover.h"
 #include "common/manager/origin/link_net.h"
 #include "common/manager/routing/link_canary.h"
 #include "common/manager/routing/link_routes.h"
@@ -667,10 +668,97 @@ static bool renew_canary(const struct link_setup *s, const struct link_info *lin
 	return was_down;
 }
 
+static void list_given_addresses(const struct link_setup *s, struct address_list *to)
+{
+	struct link_address a;
+
+	LIST_FOR_EACH (const struct address_option, option, &config_interface(s->config)->addresses) {
+		address_of(option, &a);
+		if (!config_withholds(s->config, option->address))
+			LIST_ADD(to, a);
+	}
+}
+
+/* NULL: the link's address follows its parent or a member. */
+static const char *given_mac(const struct link_setup *s)
+{
+	const struct device *device = s->a->allocation->device;
+
+	if (config_is_member(s->config) || device->shares_mac.v)
+		return NULL;
+	return config_mac(s->config) ? config_mac(s->config) : s->origin->mac ? s->origin->mac : device->mac;
+}
+
+static void list_lost_addresses(const struct link_setup *s, const struct link_info *link, struct address_list *to)
+{
+	const struct rec_bool *promiscuous = &config_interface(s->config)->promiscuous;
+	const unsigned flags = (unsigned)s->origin->flags.v;
+	cleanup_address_list struct address_list addresses = {0};
+	const struct link_as_given given = {.name = s->a->if_name,
+		.mac = given_mac(s),
+		.is_promiscuous = promiscuous->set ? promiscuous->v : (flags & IFF_PROMISC) != 0,
+		.lacks_arp = flags & IFF_NOARP || str_equal(link->kind, "ipvlan") || str_equal(link->kind, "dummy"),
+		.addresses = &addresses};
+
+	list_given_addresses(s, &addresses);
+	if (!has_foreign_master(s, link))
+		link_list_lost_addresses(s->pod, link, &given, to);
+}
+
+/* `ip address flush` also removes the link-local address, and the kernel makes one only when a link comes up. This is the one
+ * of RFC 4291, appendix A. Ipvlans share their MAC address, so the kernel makes theirs in another way. */
+static void restore_link_local(const struct link_setup *s, const struct link_info *link)
+{
+	struct link_address a = {.local = ip_prefix_from("fe80::ff:fe00:0/64")};
+	uint8_t mac[LINK_MAC_SIZE / 3];
+	struct err ignored;
+
+	if (link->addr_gen_mode != IN6_ADDR_GEN_MODE_EUI64 || str_equal(link->kind, "ipvlan") ||
+		nl_parse_mac(link->mac, mac) != ETH_ALEN)
+		return;
+	mac[0] ^= 0x02;
+	memcpy(a.local.bytes + 8, mac, 3);
+	memcpy(a.local.bytes + 13, mac + 3, 3);
+	(void)nl_address_add(s->pod, link->ifindex, &a, &ignored);
+}
+
+/* Answers s->a->restore. Returns whether addresses are back, so that the link needs its routes. EACCES shows that the pod has
+ * turned IPv6 off. */
+static bool restore_addresses(const struct link_setup *s, const struct link_info *link, struct err *first)
+{
+	cleanup_address_list struct address_list lost = {0};
+	struct lost_addresses *answer;
+	size_t n_added = 0;
+	struct err err;
+
+	if (s->a->restore)
+		list_lost_addresses(s, link, &lost);
+	if (lost.n == 0)
+		return false;
+	answer = *s->lost = NEW(struct lost_addresses, .ifindex = {link->ifindex, true});
+	for (size_t i = 0; i < MIN(lost.n, MAX_LINK_ADDRESSES); i++)
+		strlist_add(&answer->addresses, ip_prefix_text(&lost.v[i].local).s);
+	if (!strlist_has_all(&s->a->restore->addresses, &answer->addresses))
+		return false;
+	LIST_FOR_EACH (struct link_address, a, &lost) {
+		if (add_address(s, link->ifindex, a, &err) == 0) {
+			n_added++;
+			if (ip_prefix_is_v6(&a->local))
+				restore_link_local(s, link);
+		} else if (err.sys != EACCES) {
+			keep_first(-1, &err, first);
+			return false;
+		}
+	}
+	answer->are_restored = (struct rec_bool){n_added > 0, true};
+	return n_added > 0;
+}
+
 static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
 	cleanup_route_list struct route_list dropped = {0};
+	const bool is_readdressed = restore_addresses(s, link, first);
 	const bool was_down = renew_canary(s, link, first);
 	struct err err;
 
@@ -679,7 +767,7 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
-	if (link->up && (was_down || (changes_routes(s) && !link_is_bridged(s->pod, link))))
+	if (link->up && (was_down || is_readdressed || (changes_routes(s) && !link_is_bridged(s->pod, link))))
 		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	else if (link->up)
 		keep_first(link_routes_add_own_table(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);

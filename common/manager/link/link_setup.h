@@ -21,6 +21,7 @@ struct link_setup {
 	uint32_t max_mtu;                    /* as in struct link_ends */
 	struct link_cluster cluster;
 	struct udp_answers **answers; /* receives the addresses for netns.answers */
+	struct lost_addresses **lost; /* receives the answer to a->restore */
 };
 
 /* Whether there is anything to do but to bring the link up. */

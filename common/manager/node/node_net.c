@@ -137,6 +137,27 @@ static void on_listed(void *listing, const struct node_address *address)
 		ip_set_append(&net->subnets, a.subnet);
 }
 
+static int compare_with_length(const void *left, const void *right)
+{
+	const struct own_address *a = left, *b = right;
+	const int order = compare_own(a, b);
+
+	return order ? order : (int)a->length - (int)b->length;
+}
+
+/* A listing that a change has interrupted is repeated, and has then named some addresses twice. */
+static void sort_own_once_each(struct node_net *net)
+{
+	size_t n = 0;
+
+	if (net->own.n > 0)
+		qsort(net->own.v, net->own.n, sizeof(*net->own.v), compare_with_length);
+	LIST_FOR_EACH (const struct own_address, a, &net->own)
+		if (n == 0 || compare_with_length(&net->own.v[n - 1], a) != 0)
+			net->own.v[n++] = *a;
+	net->own.n = n;
+}
+
 static uint64_t hash_of(const struct ip_set *set)
 {
 	return set->n > 0 ? hash_bytes_64(set->v, set->n * sizeof(*set->v)) : 0;
@@ -150,8 +171,7 @@ static int read_network(struct node_net *net, struct nl *host, struct err *err)
 	forget_network(net);
 	if (node_addresses_list(host, on_listed, &l, err) < 0)
 		return -1;
-	if (net->own.n > 0)
-		qsort(net->own.v, net->own.n, sizeof(*net->own.v), compare_own);
+	sort_own_once_each(net);
 	ip_set_sort(&net->addresses);
 	ip_set_sort(&net->next_hops);
 	ip_set_sort(&net->subnets);

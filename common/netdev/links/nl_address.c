@@ -122,6 +122,31 @@ int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct
 	return list(nl, ifindex, false, ret, err);
 }
 
+struct address_sought {
+	const struct ip_prefix *address;
+	bool is_found;
+};
+
+static int on_any_address(struct nl_msg *msg, void *ctx)
+{
+	struct address_sought *s = ctx;
+	struct link_address address;
+
+	s->is_found |= nlmsg_hdr(msg)->nlmsg_type == RTM_NEWADDR && nl_address_read(nlmsg_hdr(msg), &address) &&
+		       ip_address_equal(&address.local, s->address);
+	return NL_OK;
+}
+
+bool nl_address_is_anywhere(struct nl *nl, const struct ip_prefix *address)
+{
+	const struct ifaddrmsg body = {.ifa_family = (uint8_t)ip_prefix_family(address)};
+	struct nl_msg *msg = nl_request(RTM_GETADDR, NLM_F_DUMP, &body, sizeof(body));
+	struct address_sought s = {.address = address};
+	struct err err;
+
+	return nl_collect(nl, msg, on_any_address, &s, &s.is_found, sizeof(s.is_found), &err) < 0 || s.is_found;
+}
+
 int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err)
 {
 	return list(nl, ifindex, true, ret, err);

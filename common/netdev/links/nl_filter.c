@@ -115,3 +115,24 @@ int nl_filter_ipv4(struct nl *nl, int ifindex, struct err *err)
 	(void)nla_nest_end(msg, spec);
 	return NL_APPLY(nl, msg, err, "setting rp_filter and arp_ignore of link %d", ifindex);
 }
+
+static int on_filter(struct nl_msg *msg, void *ctx)
+{
+	const struct nlattr *kind =
+		nlmsg_find_attr(nlmsg_hdr(msg), sizeof(struct tcmsg), TCA_KIND);
+
+	*(bool *)ctx |= kind && nla_strcmp(kind, "bpf") != 0;
+	return NL_OK;
+}
+
+bool nl_filter_may_redirect(struct nl *nl, int ifindex)
+{
+	const struct tcmsg body = {
+		.tcm_ifindex = ifindex, .tcm_parent = TC_H_MAKE(TC_H_CLSACT, TC_H_MIN_INGRESS)};
+	struct nl_msg *msg = nl_request(RTM_GETTFILTER, NLM_F_DUMP, &body, sizeof(body));
+	struct err ignored;
+	bool found = false;
+
+	return nl_collect(nl, msg, on_filter, &found, &found, sizeof(found), &ignored) == 0 &&
+	       found;
+}

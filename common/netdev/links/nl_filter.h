@@ -21,3 +21,5 @@ int nl_filter_disown(struct nl *nl, int ifindex, const struct sock_filter *progr
 /* Turns on the reverse path filter of IPv4, with which a link without an address receives no IPv4 packet, and has the link
  * answer no ARP request. */
 int nl_filter_ipv4(struct nl *nl, int ifindex, struct err *err);
+/* Whether the link's received frames pass a tc filter that is not a BPF program, such as one that redirects them to a guest. */
+bool nl_filter_may_redirect(struct nl *nl, int ifindex);

@@ -402,3 +402,16 @@ int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, st
 {
 	return list(nl, kind, SIZE_MAX, has_kind, kind, ret, err);
 }
+
+static bool has_mac(const void *mac, const struct link_info *link)
+{
+	return strcasecmp(link->mac, mac) == 0;
+}
+
+bool nl_has_link_with_mac(struct nl *nl, const char *mac)
+{
+	cleanup_link_info struct link_info link = {0};
+	struct err none;
+
+	return nl_link_find(nl, has_mac, mac, &link, &none) == 0;
+}

@@ -5,6 +5,7 @@
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
+#include <unistd.h>
 
 #include "common/netdev/netlink/nl_internal.h"
 
@@ -142,6 +143,9 @@ static int on_entry(struct nl_msg *msg, void *ctx)
 	entry->is_reachable = body->ndm_state & NUD_REACHABLE;
 	entry->is_static = body->ndm_state & (NUD_PERMANENT | NUD_NOARP) || body->ndm_flags & NTF_EXT_LEARNED ||
 			   nl_u32_or_0(attrs[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
+	if (attrs[NDA_CACHEINFO] && (size_t)nla_len(attrs[NDA_CACHEINFO]) >= sizeof(struct nda_cacheinfo))
+		entry->confirmed_ms = ((const struct nda_cacheinfo *)nla_data(attrs[NDA_CACHEINFO]))->ndm_confirmed *
+				      UINT64_C(1000) / (uint64_t)sysconf(_SC_CLK_TCK);
 	nl_format_mac(entry->mac, attrs[NDA_LLADDR]); /* only a valid entry has it */
 	return NL_OK;
 }
@@ -160,4 +164,16 @@ int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *addr
 	struct nl_msg *msg = entry_request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_EXCL, body, address);
 
 	return nl_command(nl, msg, err) < 0 && err->sys != EEXIST ? -1 : 0;
+}
+
+int nl_neighbor_ask(struct nl *nl, int ifindex, const struct ip_prefix *address, const char *known_mac, struct err *err)
+{
+	struct link_neighbor neighbor = {.address = *address};
+
+	(void)snprintf(neighbor.mac, sizeof(neighbor.mac), "%s", known_mac);
+	if (*known_mac)
+		return nl_neighbor_probe(nl, ifindex, &neighbor, err);
+	if (nl_neighbor_remove(nl, ifindex, &neighbor, err) < 0)
+		return -1;
+	return nl_neighbor_resolve(nl, ifindex, address, err);
 }

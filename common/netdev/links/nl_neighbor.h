@@ -31,6 +31,7 @@ struct neighbor_entry {
 	bool exists;
 	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
 	bool is_reachable;       /* its host has answered lately */
+	uint64_t confirmed_ms;   /* how long ago the host last answered, or a connection through it made progress */
 	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
 };
 int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
@@ -38,5 +39,8 @@ int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address,
 int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* Has the kernel ask this host by unicast, within a tick of its clock. The entry is reachable once the host has answered. */
 int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+/* Has the kernel ask a host now. With known_mac it asks by unicast, and the entry stays in use meanwhile; with "" it
+ * asks all hosts. */
+int nl_neighbor_ask(struct nl *nl, int ifindex, const struct ip_prefix *address, const char *known_mac, struct err *err);
 /* Makes an entry without sending anything. The kernel fills it when an answer for the address arrives. */
 int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);

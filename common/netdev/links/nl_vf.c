@@ -42,6 +42,7 @@ struct sought {
 	struct vf_port port;
 	struct buf *macs; /* NULL: not asked for */
 	struct vf_stats_list *stats; /* the same */
+	struct vf_port_list *ports;  /* the same */
 };
 
 /* A setting that ndo_get_vf_config() leaves out (rtnl_fill_vfinfo()). */
@@ -173,19 +174,11 @@ static void add_stats(const struct nlattr *info, unsigned vf, struct vf_stats_li
 	};
 }
 
-static void read_vf(const struct nlattr *info, struct sought *s)
+/* Sets s->found and s->port if this is the entry of s->vf. */
+static void read_port(const struct nlattr *info, struct sought *s)
 {
 	struct nlattr *attrs[IFLA_VF_MAX + 1];
-	const struct nlattr *first = nla_data(info);
 
-	/* each of its attributes begins with the function's index */
-	if (nla_ok(first, nla_len(info)))
-		s->last_listed = nl_u32_or_0(first);
-	s->n_listed++;
-	if (s->macs)
-		add_mac(info, s->macs);
-	if (s->stats)
-		add_stats(info, s->last_listed, s->stats);
 	if (s->found || nla_parse(attrs, IFLA_VF_MAX, nla_data(info), nla_len(info), NULL) < 0 ||
 		(!read_vlan_list(attrs[IFLA_VF_VLAN_LIST], s) &&
 			!read_vlan(attrs[IFLA_VF_VLAN], s)))
@@ -196,6 +189,32 @@ static void read_vf(const struct nlattr *info, struct sought *s)
 	read_mac(attrs[IFLA_VF_MAC], &s->port);
 	read_guid(attrs[IFLA_VF_IB_NODE_GUID], s->port.node_guid);
 	read_guid(attrs[IFLA_VF_IB_PORT_GUID], s->port.port_guid);
+}
+
+static void add_port(const struct nlattr *info, unsigned vf, struct vf_port_list *to)
+{
+	struct sought one = {.vf = vf};
+
+	read_port(info, &one);
+	if (one.found)
+		LIST_ADD(to, (struct listed_port){vf, one.port});
+}
+
+static void read_vf(const struct nlattr *info, struct sought *s)
+{
+	const struct nlattr *first = nla_data(info);
+
+	/* each of its attributes begins with the function's index */
+	if (nla_ok(first, nla_len(info)))
+		s->last_listed = nl_u32_or_0(first);
+	s->n_listed++;
+	if (s->macs)
+		add_mac(info, s->macs);
+	if (s->stats)
+		add_stats(info, s->last_listed, s->stats);
+	if (s->ports)
+		add_port(info, s->last_listed, s->ports);
+	read_port(info, s);
 }
 
 /* Reads the list of functions, which begins left bytes before the message's end. Its declared
@@ -271,6 +290,20 @@ char *nl_vf_list_macs(struct nl *nl, const char *pf_name, struct err *err)
 		rc = err_wrap(err, "a virtual function");
 	}
 	return rc < 0 ? NULL : buf_take(&macs);
+}
+
+int nl_vf_list(struct nl *nl, const char *pf_name, struct vf_port_list *ret, struct err *err)
+{
+	struct sought s = {.ports = ret};
+	int rc;
+
+	*ret = (struct vf_port_list){0};
+	rc = look_for(nl, pf_name, &s, err);
+	if (rc != 0 || s.is_torn)
+		ret->n = 0;
+	else if (s.has_list && s.n_listed < MIN(s.vf_count, (unsigned)MAX_LISTED))
+		ret->is_resetting = true;
+	return MIN(rc, 0);
 }
 
 int nl_vf_count(struct nl *nl, const char *pf_name, struct vf_stats_list *ret, struct err *err)

@@ -189,7 +189,7 @@ static int on_message(struct nl_msg *msg, void *arg)
 {
 	struct nl_answer *a = arg;
 
-	if (a->end_ms && now_ms() >= a->end_ms) {
+	if (a->end_ms && ++a->n_messages > NL_SHORT_LIST && now_ms() >= a->end_ms) {
 		a->is_late = a->done = true;
 		return NL_STOP;
 	}

@@ -158,6 +158,8 @@ int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link
 int nl_link_find_all(struct nl *nl,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx,
 	struct link_list *ret, struct err *err);
+/* Whether any link of the namespace has this MAC address. */
+bool nl_has_link_with_mac(struct nl *nl, const char *mac);
 /* A match() for these: whether the link is a port of master, a struct link_info. */
 bool link_is_port_of(const void *master, const struct link_info *link);
 
@@ -241,6 +243,8 @@ bool link_address_is_of_the_kernel(const struct link_address *a);
 int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
 /* The same with temporary ones and those of the kernel. */
 int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
+/* Whether any link has the address. Also true if that cannot be read. */
+bool nl_address_is_anywhere(struct nl *nl, const struct ip_prefix *address);
 /* ERR_CONFLICT: the link has this address. ERR_INVALID: it is none, or mixes the families. */
 int nl_address_add(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
@@ -289,6 +293,16 @@ struct vf_port {
  * err has the details. */
 int nl_vf_get(
 	struct nl *nl, const char *pf_name, unsigned vf, struct vf_port *ret, struct err *err);
+/* All ports that the kernel shows now. The caller frees v, also after a failure. */
+struct vf_port_list {
+	struct listed_port {
+		unsigned vf;
+		struct vf_port port;
+	} *v;
+	size_t n;
+	bool is_resetting; /* the driver leaves some out for the moment */
+};
+int nl_vf_list(struct nl *nl, const char *pf_name, struct vf_port_list *ret, struct err *err);
 /* The MAC addresses of all ports, by the functions' index, each VF_MAC_DIGITS hexadecimal digits. Those that the kernel's answer
  * does not show are missing at the end. The caller frees it; NULL: a failure, or ERR_BUSY as above. */
 #define VF_MAC_DIGITS 12

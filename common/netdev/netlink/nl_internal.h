@@ -29,7 +29,7 @@ struct nl_answer {
 	/* set after a refusal: where the refused attribute begins in the request; 0: unknown */
 	uint32_t refused_at;
 	/* used by nl_talk() only */
-	uint32_t seq;
+	uint32_t seq, n_messages;
 	bool done, is_late;
 	int sys; /* errno of the kernel's refusal */
 	char reason[128];
@@ -61,7 +61,7 @@ uint8_t nl_u8_or_0(const struct nlattr *attr);
 void nl_read_altnames(struct strlist *out, const struct nlattr *list);
 
 /* Sends the request and reads until the kernel has acknowledged or refused it, or has completed a
- * dump. Returns 0, or -1 with the errno in err->sys; ERR_BUSY: not complete at end_ms.
+ * dump. Returns 0, or -1 with the errno in err->sys; ERR_BUSY: longer than NL_SHORT_LIST, and not complete at end_ms.
  * -NLE_DUMP_INTR: the listed objects changed meanwhile, and some may be missing. */
 int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err);
 /* Like nl_talk(), and frees msg. */
@@ -81,6 +81,9 @@ int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err
 #define NL_DUMP_TRIES     16
 #define NL_POD_DUMP_TRIES 2
 #define NL_POD_DUMP_MS    700
+/* A list of up to so many messages is read however late it comes. The pod has not caused that delay: the request has
+ * waited for the processor, or for the kernel's lock (RTNL), which a driver holds while it resets an adapter. */
+#define NL_SHORT_LIST 64
 
 /* Sends the request of a dump, which it frees, until nothing has changed meanwhile. found is where each() keeps its result, such
  * as the length of a list: before a repetition, and after a failure, its size bytes become what they were. ERR_BUSY: there were

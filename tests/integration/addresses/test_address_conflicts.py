@@ -14,6 +14,7 @@ from lan_node import NETWORK, OF_POOL, RANGE, LanNode, addresses_of, kinds, pod_
 from netns import Netns
 from node_builder import Node
 from procs import wait_for
+from scrape import ENDPOINT, Metrics
 from slow_host import SlowHost
 from world import LAN, LAN_SUBNETS, PEER, ROUTER, UPLINK, configure, reaches
 
@@ -87,6 +88,20 @@ def test_proxy_stops_no_pod(node, world, network, proxied):
         with pod_named(node, "db-0") as use:
             assert addresses_of(use.pod)
     assert node.statd.log.count("that is a proxy") == 1
+
+
+@pytest.mark.slow
+def test_watch_remembers_a_proxy_that_is_no_router(node, world):
+    world.peer.run("sysctl", "-w", "net.ipv4.conf.all.arp_ignore=0")
+    world.peer.ip("route add local 192.0.2.192/26 dev lo")
+    network = NETWORK | {"range": "192.0.2.240-254", "routes": []}
+    node.start_networks(network, statd=("--watch-interval", "0.3", *ENDPOINT))
+    with pod_named(node, "db-0") as use:
+        wait_for(lambda: not node.rows()[0].get("InspectionDue"), 10, node.rows)
+        node.restart("statd")
+        use.attach()
+        wait_for(lambda: Metrics().value("netclaim_watch_looks_total") >= 10, 30, "ten looks")
+        assert not kinds(node) and not node.rows()[0]["Routers"].get("nextHops")
 
 
 def test_host_with_the_whole_range_is_no_proxy(node, world):

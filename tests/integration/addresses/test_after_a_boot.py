@@ -113,6 +113,8 @@ def test_mark_of_another_parent_goes_with_the_change(node):
 def test_parent_that_is_renamed_is_the_same(node, world):
     world.node.ip("link set eth1 address 02:00:00:00:aa:01")
     use = started(node, ON_WIRE | {"parent": "02:00:00:00:aa:01"})
+    # An inspection can see the new name before the manager has published it.
+    wait_for(lambda: not node.rows()[0].get("InspectionDue"), 20, "the first inspection")
     for command in "eth1 down", "eth1 name data0", "data0 up":
         world.node.ip(f"link set {command}")
     node.wait_parents(lan="data0")

@@ -14,6 +14,7 @@ from lan_node import LanNode, addresses_of
 from node_builder import Use
 from nsfd import Netns
 from procs import ROOT
+from settling import settle_links
 from world import HOST, LAN, LAN_SUBNETS, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -31,8 +32,8 @@ def machines(world):
     made = {name: world.enter_context(Netns()) for name in "ab"}
     for name, machine in made.items():
         world.node.ip(f"link add line-{name} up type veth peer name port netns {machine.path}")
-        configure(machine, f"address add {MACHINE}/24 dev port", "link set port up", "link show")
-    world.node.links()  # has the kernel update the carriers now
+        configure(machine, f"address add {MACHINE}/24 dev port", "link set port up")
+    settle_links(world.node)
     return made
 
 

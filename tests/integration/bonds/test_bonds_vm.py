@@ -166,7 +166,8 @@ def test_a_bond_of_two_functions(node):
 )
 def test_traffic_goes_on_while_either_port_is_down(node, ports, parameters):
     def carriers():
-        return [row["carrier"] for row in node.traffic(use).values()]
+        """None for a member that was not read in time, as while its driver resets it."""
+        return [row.get("carrier") for row in node.traffic(use).values()]
 
     def faulty():
         return [row["Name"] for row in node.rows(nc.DEVICES) if row.get("Faults")]
@@ -176,7 +177,7 @@ def test_traffic_goes_on_while_either_port_is_down(node, ports, parameters):
             wait_for(lambda: all(carriers()), 20, "two members with a carrier")
             ip("link", "set", link_of(ports[down]), "down")
             try:
-                wait_for(lambda down=down: not carriers()[down], 20, "a member that is down")
+                wait_for(lambda down=down: carriers()[down] is False, 20, "a member that is down")
                 wait_reaches(use.pod, PEERS[up])
                 wait_for(lambda down=down: node.functions[down][0] in faulty(), 20, "its fault")
             finally:

@@ -286,7 +286,7 @@ def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
     optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "one-pod.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
                 "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "network-status/network-status.yaml", "lan/peers.yaml",
-                "priority-quota.yaml", "rails/trainer.yaml", "operator/multus-pods.yaml", "token-renewal.yaml")
+                "priority-quota.yaml", "rails/trainer.yaml", "operator/multus-pods.yaml", "token-renewal.yaml", "network-readers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]
 
 

@@ -323,7 +323,7 @@ def test_device_twice_in_one_claim(at):
      ["interfaceSysctlIPv4", "net.ipv4.conf.net1.arp_filter", "only the part behind the interface: arp_filter"]),
     ({"podIfName": "net1", "interfaceSysctlIPv6": {"net1.accept_ra": "1"}},
      ["interfaceSysctlIPv6", "only the part behind the interface: accept_ra"]),
-    ({"podIfNam": "net1"}, ["podIfNam", "these are: podIfName, bond, interface, routes",
+    ({"podIfNam": "net1"}, ["podIfNam", "fields are: podIfName, bond, interface, routes",
                             "did you mean podIfName?"]),
     ({"Vlann": 42}, ["Vlann", "did you mean vlan?"]),
     ({"mtu": 9000}, ["mtu", "is not a field"]),

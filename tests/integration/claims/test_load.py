@@ -212,21 +212,21 @@ def test_calls_with_many_claims(busy):
 
 def test_claims_of_a_manager_that_hangs(busy):
     """What does not come in time is refused by name, and what comes later is done."""
-    busy.daemons.append(busy.netclaim.start_draplugind("--log-level", "info"))
+    draplugind = busy.netclaim.start_draplugind("--log-level", "info")
+    busy.daemons.append(draplugind)
     go = threading.Event()
     setup = busy.manager.peer.methods["device.setup"]
     busy.manager.peer.methods["device.setup"] = lambda *args: (go.wait(60), setup(*args))[1]
     claims = busy.claims()[:CLAIMS_OF_A_CALL]
     with busy.netclaim.kubelet() as kubelet:
         kubelet.register()
-        started = time.monotonic()
         seconds = 3 * procs_module.STRETCH
         futures = [kubelet.start_prepare([claim.ref], timeout=seconds) for claim in claims]
         for claim, future in zip(claims, futures):
             with contextlib.suppress(grpc.RpcError):  # the kubelet's own clock may be a hair faster
                 error = future.result()["claims"][claim.uid]["error"]
                 assert "in time" in error or "deadline" in error, error
-        assert time.monotonic() - started < seconds + 1 * procs_module.STRETCH
+        draplugind.wait_log("statd did not answer claim.prepare in time")
         go.set()
         refs = [claim.ref for claim in claims]
 

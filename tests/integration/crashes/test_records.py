@@ -740,9 +740,18 @@ def test_nothing_is_a_success_that_did_nothing(at, netns):
     assert at.frees() == [("dummy0", c.uid)] and at.netclaim.rows() == []
 
 
+PLACE = {"netnsID": 7, "ifIndex": 1000}
+
+
+def places_to_delete(at):
+    """A manager deletes the link whose place device.reclaim names."""
+    return [request["link"] for request in at.dummy.asked("device.reclaim") if "link" in request]
+
+
 @pytest.fixture
 def restarted(at, netns):
     """statd has restarted under a pod, and a device that is not on the host may be in it still."""
+    at.dummy.attached = {"link": PLACE}
     at.claim = at.prepare("c1", [result("dummy0")])
     at.attach(netns)
     at.kill_statd()
@@ -759,6 +768,7 @@ def test_sandbox_of_which_nothing_is_known_is_not_over(restarted, netns):
                 at.attach(newer, "sandbox-2")
         assert at.attached() == [("dummy0", "sandbox-1", "dummy0")] and at.frees() == []
         assert at.front.call("pod.sync", listed) == {"sandboxIDs": ["sandbox-1"]}
+    assert at.dummy.asked("device.reclaim") and not places_to_delete(at)
     assert at.attach(netns) == 1
     at.unprepare(at.claim)
     assert [d["sandboxID"] for d in at.dummy.asked("device.detach")] == ["sandbox-1"]
@@ -775,7 +785,7 @@ def test_sandbox_that_the_runtime_says_is_over(restarted, how):
         if how == "reported after the list":
             at.front.call("pod.sync", {"pods": [{"podUID": POD, "sandboxID": "sandbox-1"}]})
         at.detach()
-    assert at.attached() == []
+    assert at.attached() == [] and places_to_delete(at) == [PLACE]
     at.unprepare(at.claim)
     assert at.frees() == [("dummy0", at.claim.uid)] and at.netclaim.rows() == []
 

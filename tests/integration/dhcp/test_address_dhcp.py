@@ -189,10 +189,11 @@ def test_restarts_while_a_pod_runs(node, server):
     address = node.prepare()
     with Pod() as pod:
         node.attach(pod)
+        discovers, acks = server.count("DHCPDISCOVER"), server.count("DHCPACK")
         node.dhcp.kill()
         node.start_ipam_dhcp()
-        wait_for(lambda: server.count("DHCPACK") == 2, 10, "the confirmation")
-        assert server.count("DHCPDISCOVER") == 1
+        wait_for(lambda: server.count("DHCPACK") > acks, 10, "the confirmation")
+        assert server.count("DHCPDISCOVER") == discovers
         node.detach()
     node.unprepare()
     wait_for(lambda: server.given() == {}, what=f"the return of {address}")

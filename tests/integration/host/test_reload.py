@@ -33,6 +33,42 @@ def expect_refusal(host, mistake):
     assert mistake in host.sh(f"journalctl -p err _SYSTEMD_INVOCATION_ID={invocation}")
 
 
+def wait_status(host, text, seconds=20):
+    def status():
+        return " ".join(host.sh("statctl status", check=False).split())
+
+    wait_for(lambda: text in status(), seconds, status)
+
+
+def test_status_agrees_with_the_services(host):
+    """A renamed network, a service that waits, and a mistyped gateway through a power cut."""
+    host.configure(RANGE)
+    host.add_service("web")
+    host.start("web")
+    address = host.wait_address("web")
+    wait_for(host.path("/var/lib/netclaim/claims/.routers.json").exists, 10, "the known routers")
+
+    host.write_configuration(RANGE | {"name": "lna"})
+    assert reload(host, "netclaim-statd") == 0
+    wait_status(host, "no longer has the network lan. The service or command keeps its interface")
+    assert "has no device" not in host.journal()
+
+    host.write_configuration(RANGE | {"gateway": "192.168.1.11"}, DYN)
+    assert reload(host, "netclaim.target") == 0
+    host.add_service("cam", "dyn")
+    host.start("cam")
+    wait_status(host, "the service or command cam waits for its network")
+    host.lan.serve()
+    wait_status(host, "192.168.1.11 does not answer, but the previous one", 40)
+
+    host.cut_power()
+    host.boot()
+    assert host.wait_address("web") == address and host.wait_address("cam")
+    assert not host.lan.answers(address, host.lan.client)
+    wait_status(host, "192.168.1.11 does not answer, but the previous one", 40)
+    assert "waits for its network" not in host.sh("statctl status")
+
+
 def test_typing_error(host):
     host.lan.serve("--dhcp-option=58,3", "--dhcp-option=59,60")
     host.configure(RANGE)

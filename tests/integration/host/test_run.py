@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import subprocess
+import threading
 
 import pytest
 import yaml
@@ -71,6 +72,12 @@ class Host(nc.Netclaim):
         while (line := process.stdout.readline()).strip():
             shown.append(line.split()[0].partition("@")[0])
         return process, shown
+
+    def serve(self, *args):
+        """A service, which waits for its device without a limit."""
+        argv = self.argv("--keep-waiting", "--name=web", "--claim", self.claim(), *args)
+        self.started.append(subprocess.Popen(argv, stderr=subprocess.PIPE, text=True))
+        return self.started[-1]
 
     def links(self):
         return [link["ifname"] for link in json.loads(self.netns.ip("-j", "link")) if link["ifname"] != "lo"]
@@ -173,9 +180,11 @@ def test_statd_is_restarted_while_a_command_runs(host):
     host.wait_clean()
 
 
-def test_a_command_keeps_its_device_while_statd_has_no_netnsd(host):
+@pytest.mark.parametrize("has_records", [True, False])
+def test_a_command_keeps_its_device_while_statd_has_no_netnsd(host, has_records):
     """statd cannot look into the command's namespace at once. That is no reason to take the device away."""
     process, _ = host.begin("--claim", host.claim())
+    host.wait_status_written()
     child, = procs_module.children_of(process.pid)
     netns = f"--net=/proc/{child}/ns/net"
 
@@ -184,6 +193,8 @@ def test_a_command_keeps_its_device_while_statd_has_no_netnsd(host):
     before = link()
     host.statd.kill()
     host.netnsd.kill()
+    if not has_records:
+        shutil.rmtree(host.state_dir)
     subprocess.run(["nsenter", netns, "ip", "address", "add", "192.0.2.9/24", "dev", "net1"], check=True)  # a reason to look
     host.statd = host.start_statd()
     host.statd.wait_log("a command keeps its devices.*no process that serves netns.socket", 20)
@@ -191,6 +202,27 @@ def test_a_command_keeps_its_device_while_statd_has_no_netnsd(host):
     host.statd.wait_log("a command has its devices", 20)
     assert link() == before
     process.communicate("", 20)
+    host.wait_clean()
+
+
+def test_a_service_that_has_waited_keeps_its_device_too(host):
+    with NamedPod() as netns:
+        host.netnsd.kill()
+        process = host.serve("--netns", netns.path)
+        assert any("netns.socket" in line for line in process.stderr)
+        host.netnsd = host.start_netnsd(via=host.via)
+        assert any("net1 is dummy0" in line for line in process.stderr)
+        host.wait_status_written()
+        host.statd.kill()
+        host.netnsd.kill()
+        shutil.rmtree(host.state_dir)
+        host.statd = host.start_statd()
+        host.statd.wait_log("a command keeps its devices", 20)
+        host.start_netnsd(via=host.via)
+        host.statd.wait_log("a command has its devices", 20)
+        process.terminate()
+        assert process.wait(20) == 0
+        assert "net1" not in netns.ip("link")
     host.wait_clean()
 
 
@@ -250,11 +282,15 @@ class MockHost(Host):
         super().close()
         self.manager.close()
 
-    def run_claim(self):
-        """What netclaim-run reports. The manager makes no link, so there is none to set up."""
+    def claim_without_sysctls(self):
+        """The manager makes no link, so there is none to set up."""
         def change(claim):
             del claim["spec"]["devices"]["config"][0]["opaque"]["parameters"]["interfaceSysctlIPv6"]
-        return self.run("--claim", self.claim(change=change), "--", "true").stderr
+        return self.claim(change=change)
+
+    def run_claim(self):
+        """What netclaim-run reports."""
+        return self.run("--claim", self.claim_without_sysctls(), "--", "true").stderr
 
 
 @pytest.fixture
@@ -288,6 +324,78 @@ def test_device_of_a_record_that_cannot_be_read_is_not_chosen(mock_host):
     mock_host.start()
     assert mock_host.rows() == []
     assert mock_host.run_claim() == "netclaim-run: net1 is dummy1 of pool try-out\n"
+
+
+def function(name):
+    """A device without a link, as on vfio-pci. It is in use without being in a namespace."""
+    return {"name": name, "state": {"Name": name}, "attributes": {"pciBusID": {"string": name}}}
+
+
+def test_a_command_keeps_a_device_that_needs_no_attach(mock_host):
+    host = mock_host
+    host.start()
+    host.manager.publish([function("dummy0")])
+    process, _ = host.begin("--network=try-out")
+    host.wait_status_written()
+    process.send_signal(signal.SIGSTOP)  # it connects again when the manager is set to fail
+    host.statd.kill()
+    host.manager.close()
+    shutil.rmtree(host.state_dir)
+    host.statd = host.start_statd()
+    host.manager = nc.MockManager(host, "dummy", [function("dummy0")], rebuild=function)
+    host.manager.fail_once("device.recover", "dummy0", mprpc.Error("internal", "not now"))
+    process.send_signal(signal.SIGCONT)
+    host.statd.wait_log("a command has its devices", 20)
+    assert len(host.manager.asked("device.recover")) == 2
+    assert host.manager.asked("device.free") == []
+    process.communicate("", 20)
+    host.wait_clean()
+
+
+def test_a_running_command_gets_a_forgotten_device_at_the_second_try(mock_host):
+    """The second claim had no status yet when the records were lost."""
+    host = mock_host
+    host.start()
+    process, _ = host.begin("--claim", host.claim_without_sysctls(), "--network=try-out")
+    host.wait_status_written()
+    process.send_signal(signal.SIGSTOP)  # it connects again when the manager is set to fail
+    host.statd.kill()
+    host.manager.close()
+    shutil.rmtree(host.state_dir)
+    status, = host.claims_dir.glob("netclaim-run_*-1.status.json")
+    status.unlink()
+    host.statd = host.start_statd()
+    host.manager = nc.MockManager(host, "dummy", [nc.dedicated("dummy0"), nc.dedicated("dummy1")])
+    host.manager.fail_once("device.setup", "dummy1", mprpc.Error("internal", "not now"))
+    process.send_signal(signal.SIGCONT)
+    host.statd.wait_log("a command keeps its devices.*not now", 20)
+    host.statd.wait_log("a command has its devices", 20)
+    assert sorted(row["DeviceName"] for row in host.rows()) == ["dummy0", "dummy1"]
+    process.communicate("", 20)
+    host.wait_clean()
+
+
+def test_a_service_that_still_waits_keeps_nothing(mock_host):
+    """statd has ended while it attached the device. The service may get another one."""
+    host = mock_host
+    host.start()
+    killed = threading.Event()
+    host.manager.failures["device.attach", "dummy0"] = killed.wait
+    with NamedPod() as netns:
+        process = host.serve("--netns", netns.path)
+        wait_for(lambda: host.manager.asked("device.attach"), 20, "the attach")
+        process.send_signal(signal.SIGSTOP)  # it connects again when the manager is set to fail
+        host.statd.kill()
+        killed.set()
+        host.manager.close()
+        host.statd = host.start_statd()
+        host.manager = nc.MockManager(host, "dummy", [nc.dedicated("dummy0")])
+        host.manager.failures["device.attach", "dummy0"] = mprpc.Error("conflict", "not this one")
+        process.send_signal(signal.SIGCONT)
+        wait_for(lambda: host.manager.asked("device.free"), 20, "the device to be freed")
+        process.terminate()
+        process.wait(20)
+    host.wait_clean()
 
 
 def refused(claim, **fields):
@@ -388,6 +496,72 @@ def test_a_service_waits_for_the_devices_of_its_predecessor(host):
         assert (device, [row["PodClaimName"] for row in host.rows()]) == ("dummy0", ["web"])
         process.terminate()
         host.wait_clean()
+
+
+def test_a_service_that_ends_after_a_restart_of_statd_passes_its_namespace_first(host):
+    """Without the namespace, no manager could take a VF out of it."""
+    with NamedPod() as netns:
+        process, _ = hold(host, "web", netns)
+        name = host.rows()[0]["PodIfName"]
+        process.send_signal(signal.SIGSTOP)
+        host.statd.kill()
+        host.statd = host.start_statd()
+        host.wait_working()
+        process.terminate()
+        process.send_signal(signal.SIGCONT)
+        assert process.wait(20) == 0
+        host.manager.wait_log("device detached")
+        assert name not in netns.ip("link")
+    host.wait_clean()
+
+
+def has_unread_call(host):
+    shown = host.netns.run("ss", "-xH", "src", host.runtime_dir / "front.sock")
+    return any(int(line.split()[2]) > 0 for line in shown.splitlines())
+
+
+def test_a_service_passes_its_namespace_if_statd_dies_during_run_end(host):
+    with NamedPod() as netns:
+        process, _ = hold(host, "web", netns)
+        host.statd.suspend()
+        process.terminate()
+        wait_for(lambda: has_unread_call(host), what="run.end")
+        host.statd.kill()
+        host.statd = host.start_statd()
+        assert process.wait(20) == 0
+        host.manager.wait_log("device detached")
+    host.wait_clean()
+
+
+@pytest.mark.slow
+def test_a_service_ends_although_statd_stays_away(host):
+    with NamedPod() as netns:
+        process, _ = hold(host, "web", netns)
+        uid = host.rows()[0]["PodUID"]
+        host.statd.kill()
+        process.terminate()
+        assert process.wait(60) == 0
+        host.statd = host.start_statd()
+        host.wait_working()
+        mprpc.connect(host.runtime_dir / "front.sock").call("run.end", {"uid": uid})
+    host.wait_clean()
+
+
+@pytest.mark.parametrize("is_own", [True, False], ids=["own link", "another link"])
+def test_link_is_deleted_in_a_namespace_that_statd_never_gets_again(host, is_own):
+    with NamedPod() as netns:
+        process, _ = hold(host, "web", netns)
+        uid, name = (host.rows()[0][field] for field in ("PodUID", "PodIfName"))
+        host.statd.kill()
+        process.kill()
+        process.wait()
+        if not is_own:  # as when the kernel has given the namespace's number to a newer one
+            netns.ip("link", "set", name, "alias", "netclaim:another-claim:dummy0")
+        host.statd = host.start_statd()
+        host.wait_working()
+        mprpc.connect(host.runtime_dir / "front.sock").call("run.end", {"uid": uid})
+        assert (name not in netns.ip("link")) == is_own
+    host.wait_clean()
 
 
 def test_a_command_outlasts_the_state_directory(host):

@@ -51,15 +51,16 @@ def state(host, unit):
     return host.node.show(unit, "ActiveState")
 
 
+def status(host, unit):
+    return host.sh(f"systemctl status --full {unit}", check=False)
+
+
 def wait_state(host, unit, wanted):
-    wait_for(lambda: state(host, unit) == wanted, 30, f"{unit} to be {wanted}")
+    wait_for(lambda: state(host, unit) == wanted, 30, lambda: f"{wanted} in\n{status(host, unit)}")
 
 
 def wait_shown(host, unit, text):
-    def status():
-        return host.sh(f"systemctl status --full {unit}", check=False)
-
-    wait_for(lambda: text in status(), 60, lambda: f"'{text}' in\n{status()}")
+    wait_for(lambda: text in status(host, unit), 60, lambda: f"'{text}' in\n{status(host, unit)}")
 
 
 def is_running(host):
@@ -222,9 +223,16 @@ def test_stop_ends_the_wait(host):
     host.lan.set_carrier(False)
     host.sh("systemctl start --no-block web")
     wait_shown(host, HOLDER, "carrier")
+    first = host.node.show(HOLDER, "InvocationID")
     host.sh("systemctl stop web; systemctl start --no-block web")
     wait_state(host, "netclaim.owner@web", "active")
-    wait_shown(host, HOLDER, "carrier")
+
+    def waits_again():
+        """The journal still shows the first wait, and a stop during ExecStartPre fails a unit."""
+        is_new = host.node.show(HOLDER, "InvocationID") not in (first, "")
+        return is_new and "carrier" in host.node.show(HOLDER, "StatusText")
+
+    wait_for(waits_again, 60, "the second wait")
     assert "web.service" in host.sh("systemctl list-jobs")
     host.sh("systemctl stop web")
     wait_state(host, HOLDER, "inactive")
@@ -254,6 +262,29 @@ def test_container_keeps_its_network(host):
     assert host.sh("ip netns") == "" and not host.lan.answers(ADDRESS)
 
 
+RESTARTS = {
+    "at once": "systemctl restart netclaim.target; systemctl restart netclaim@lan",
+    "killed without statd": """systemctl stop netclaim-statd
+        systemctl kill --kill-whom=main --signal=KILL netclaim@lan
+        systemctl start netclaim-statd""",
+}
+
+
+@pytest.mark.parametrize("how", RESTARTS)
+def test_container_gets_a_changed_address(host, how):
+    """A new statd does not have the namespace until netclaim-run passes it again."""
+    closed = {"antiSpoofing": True, "ingress": [{"from": [{"ipBlock": {"cidr": "0.0.0.0/0"}}]}]}
+    host.configure(FIXED | closed)
+    host.sh("systemctl start netclaim@lan")
+    host.sh("systemd-run -u box -p Type=exec -p NetworkNamespacePath=/run/netns/lan sleep infinity")
+    host.write_configuration(FIXED | closed | {"address": "192.168.1.54/24"})
+    host.sh(RESTARTS[how])
+    wait_for(lambda: host.address("box") == "192.168.1.54", 60, host.journal)
+    wait_state(host, "netclaim@lan", "active")
+    wait_for(lambda: host.lan.answers("192.168.1.54", host.lan.client), 5, "the client's answer")
+    assert not host.lan.answers(ADDRESS)
+
+
 def test_interface_ends_and_restarts_with_its_service(host):
     host.configure(FIXED)
     host.add_service()
@@ -276,6 +307,32 @@ def test_interface_ends_and_restarts_with_its_service(host):
     wait_idle(host)
     assert host.lan.answers("192.168.1.54")
     assert "unset environment variable" not in host.node.journal()
+
+
+def begin_endless_check(host, namespace):
+    """netnsd checks an interface with a child that is in the namespace for a quarter of a second.
+    This child of netnsd's control group stays there."""
+    group = host.node.show("netclaim-netnsd", "ControlGroup")
+    host.sh(f"""echo $$ >/sys/fs/cgroup{group}/cgroup.procs
+        exec nsenter --net=/run/netns/{namespace} setsid --fork sleep infinity &>/dev/null""")
+
+
+def test_check_of_an_interface_is_not_taken_for_a_container(host):
+    host.configure(FIXED)
+    host.add_service()
+    host.sh("systemctl start web")
+
+    host.configure(FIXED | {"address": "192.168.1.54/24"})
+    begin_endless_check(host, "web:lan")
+    first = host.path("/run/netns/web:lan").stat().st_ino
+    host.sh("systemctl restart web")
+    assert host.wait_address() == "192.168.1.54"
+    assert host.path("/run/netns/web:lan").stat().st_ino != first
+
+    begin_endless_check(host, "web:lan")
+    host.sh("systemctl stop web")
+    wait_state(host, HOLDER, "inactive")
+    assert not host.lan.answers("192.168.1.54")
 
 
 @second_tier

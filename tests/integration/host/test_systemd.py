@@ -288,6 +288,8 @@ def test_ipam_dhcp_brings_its_netnsd(started):
 
 def test_stops_and_leaves_nothing(started):
     started.run("systemctl", "stop", "netclaim.target")
+    # systemctl waits only for the target, which stops before its services
+    wait_for(lambda: not started.run("systemctl", "list-jobs", "--no-legend").strip(), 30, "the end of all jobs")
     assert {unit: started.show(unit, "Result") for unit in UNITS} == dict.fromkeys(UNITS, "success")
     assert {started.show(unit, "ActiveState") for unit in UNITS} == {"inactive"}
     assert "/usr/libexec/netclaim" not in started.run("ps", "-eo", "args")

@@ -118,6 +118,14 @@ def identity(path):
     return info.st_ino, info.st_ctime_ns
 
 
+def socket_identity(path):
+    """A socket is missing for a moment whenever draplugind creates it again."""
+    def look():
+        with contextlib.suppress(FileNotFoundError):
+            return identity(path)
+    return wait_for(look, what=path)
+
+
 def count_fds(process):
     return len(os.listdir(f"/proc/{process.pid}/fd"))
 
@@ -175,7 +183,7 @@ def test_registers_again_when_a_socket_was_deleted(node, deleted):
     before = identity(kubelet.registry_socket)
     os.unlink(kubelet.registry_socket if deleted == "registry_socket" else node.dra_socket)
     kubelet.close()
-    wait_for(lambda: os.path.exists(kubelet.registry_socket) and identity(kubelet.registry_socket) != before, 30,
+    wait_for(lambda: socket_identity(kubelet.registry_socket) != before, 30,
              "another socket")
     kubelet.register()
     node.statd.wait_state("registered")
@@ -184,14 +192,16 @@ def test_registers_again_when_a_socket_was_deleted(node, deleted):
 def test_recreates_its_sockets_until_the_kubelet_says_yes(node):
     node.statd.settings.update(registrationTimeoutMs=500, maxAttempts=1000)
     process = node.start()
-    node.kubelet.wait_socket()
-    first = [identity(path) for path in (node.kubelet.registry_socket, node.dra_socket)]
+    first = [socket_identity(path) for path in (node.kubelet.registry_socket, node.dra_socket)]
     process.wait_log("did not register the driver in time, recreating the sockets")
     process.wait_log("attempt 2 of 1000")
 
     def refuse():
         """False when the sockets were taken away in the middle of it."""
-        client = node.kubelet.registration()
+        try:
+            client = node.kubelet.registration()
+        except grpc.FutureTimeoutError:
+            return False
         with pytest.raises(grpc.RpcError) as refused:
             node.kubelet.notify(client, False, "no such plugin")
         client.close()
@@ -218,13 +228,8 @@ def test_keeps_trying_after_the_last_attempt(node):
     process = node.start()
     detail = "the kubelet did not register the driver in 2 attempts: nothing was heard of it; still trying"
     assert node.statd.wait_state("failed")["detail"] == detail
-    first = identity(node.kubelet.registry_socket) if os.path.exists(node.kubelet.registry_socket) else None
-
-    def is_new():
-        with contextlib.suppress(FileNotFoundError):
-            return identity(node.kubelet.registry_socket) != first
-
-    wait_for(is_new, what="another attempt")
+    first = socket_identity(node.kubelet.registry_socket)
+    wait_for(lambda: socket_identity(node.kubelet.registry_socket) != first, what="another attempt")
 
     def register():
         with contextlib.suppress(grpc.RpcError, grpc.FutureTimeoutError):

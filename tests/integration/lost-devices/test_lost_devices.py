@@ -102,7 +102,8 @@ def test_parent_is_deleted_and_created_again(node, world):
         assert "ips" not in use.claim.status[0]["networkData"]
         assert [row["State"] for row in node.rows()] == ["attaching"] * 2
         assert kinds(node) == [["lost"]] * 2
-        assert f"is lost: its parent {PARENT} does not exist" in node.statctl("status")
+        shown = node.statctl("status")
+        assert f"all 2 pods on parent {PARENT} fail: its parent {PARENT} does not exist" in shown
         assert f"{PARENT}-0 is lost" in node.statctl("allocations")
         assert Metrics().labelled("netclaim_problems") == {("lost",): 2}
         wait_for(lambda: not node.devices(), 10, "an inventory without the parent")

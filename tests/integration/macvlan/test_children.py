@@ -255,6 +255,8 @@ def test_port_of_a_bridge(node):
     node.start({}, {"parentIfName": "br0", "count": 1})
     node.wait_note("parent lan: is a port of 'br0': make that the parent")
     with node.use("br0-0", at(5)) as use:
+        # newer kernels update the receive filter of a parent in the background
+        wait_for(lambda: link_in(node.world.node, "br0")["promiscuity"], what="the receive filter")
         assert reaches(use.pod, PEER[0])
 
 

@@ -16,6 +16,7 @@ pytestmark = [pytest.mark.needs_root, pytest.mark.in_vm]
 
 IN_VLAN = "10.9.0.1"  # the peer
 ETH_P_ARP = 0x806
+ARP_REPLY = (2).to_bytes(2, "big")
 TYPES = ["macvlan", "ipvlan"]
 
 
@@ -61,7 +62,7 @@ def test_pods_share_a_vlan(node, world, kind):
         world.node.ip(f"link delete {name}")
         wait_reached(node, one)
         world.node.ip(f"link delete {PARENT}")
-        node.wait_note("is lost")
+        node.wait_note(f"all 3 pods on parent {PARENT} fail: its parent {PARENT}")
         world.cable(PARENT)
         world.node.ip(f"link set {PARENT} up")
         wait_reached(node, one)
@@ -159,7 +160,9 @@ def test_node_answers_no_probe_that_is_sent_to_an_ipvlan(node, world):
         raw.settimeout(10)
         for address in NODE[0], "10.9.0.2":
             probe_by_unicast(world, raw, link_in(use.pod)["address"], address)
-        assert socket.inet_ntoa(raw.recv(100)[14:18]) == "10.9.0.2"
+        while (packet := raw.recv(100))[6:8] != ARP_REPLY:  # netclaim sends probes, too
+            pass
+        assert socket.inet_ntoa(packet[14:18]) == "10.9.0.2"
 
 
 @pytest.mark.second_tier("children in VLANs")

@@ -141,6 +141,19 @@ def test_browser_finds_sections_with_all_words(search: Search) -> None:
     assert results(search("slaac laac")) == []  # no word begins with the second
 
 
+@pytest.mark.parametrize(
+    ("query", "section"),
+    [
+        ("dual stack", "docs/addresses.html#one-range-for-many-nodes"),
+        ("kube-vip", "docs/networks.html#plan-the-addresses"),
+        ("backup", "docs/reboots.html#backup-and-restore"),
+        ("NUMA", "docs/dpdk.html#numa"),
+    ],
+)
+def test_browser_finds_the_guide_for_a_users_word(search: Search, query: str, section: str) -> None:
+    assert section in results(search(query))[:3]
+
+
 def test_browser_shows_page_text_as_text(search: Search) -> None:
     found = search("<runtime-dir> (connect)")
     assert "netnsd/index.html#privileges" in results(found)

@@ -231,7 +231,7 @@ def test_manual_page(netclaim, manager):  # pylint: disable=unused-argument
     source = (ROOT / "man/netclaim-metrics.7.scd").read_text()
     documented = {name: (kind, set(filter(None, labels.split(","))))
                   for name, labels, kind in re.findall(r"\*(\w+)\*(?:\{(.*?)\})? \((\w+)\)", source)
-                  if not name.startswith("netclaim_pod_")}  # test_traffic.py has these
+                  if name == "netclaim_pod_network_failing" or not name.startswith("netclaim_pod_")}  # test_traffic.py has these
     source += (ROOT / "man/netclaim.7.scd").read_text()  # it has the kinds of problems
     families = Metrics().families
     written = {f.name + ("_total" if f.type == "counter" else ""): f for f in families}

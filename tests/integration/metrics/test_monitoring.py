@@ -22,12 +22,17 @@ def of_network(metric, state=None, network="lan"):
     return f'netclaim_operator_network_{metric}{{instance="replica",config="all",network="{network}"{more}}}'
 
 
+def failing(pod, network="lan", parent="eth1", cause="router-lost"):
+    return f'netclaim_pod_network_failing{{{AT},namespace="shop",pod="{pod}",network="{network}",parent="{parent}",cause="{cause}"}}'
+
+
 # of a node without trouble, a sample each minute
 HEALTHY = {
     f"up{{{AT}}}": "1x90",
     f"netclaim_ready{{{AT}}}": "1x90",
     f'netclaim_daemon_connected{{{AT},daemon="netnsd"}}': "1x90",
     f'netclaim_daemon_connections_total{{{AT},daemon="netnsd"}}': "1x90",
+    f'netclaim_daemon_registered{{{AT},daemon="nrihookd"}}': "1x7 0x2 1x80",  # the runtime restarts
     f'netclaim_operations_total{{{AT},operation="prepare",result="ok"}}': "0+10x90",
     f'netclaim_operations_total{{{AT},operation="prepare",result="busy"}}': "0 1x90",
     f'netclaim_operations_total{{{AT},operation="detach",result="internal"}}': "0 1x90",
@@ -46,7 +51,7 @@ HEALTHY = {
     of_network("addresses", "used", "fixed"): "1x90",
     of_network("addresses", "free", "fixed"): "0x90",
 }
-# alert: what differs then, the minute when it does not fire yet, when it does, and its labels
+# alert: what differs then, the minute when it does not fire yet, when it does, its labels, and a summary that a template computes
 TROUBLE = {
     "NetclaimDown": ({f"up{{{AT}}}": "0x90"}, 4, 6, {}),
     "NetclaimNotReady": ({f"netclaim_ready{{{AT}}}": "0x90"}, 4, 6, {}),
@@ -56,6 +61,10 @@ TROUBLE = {
     "NetclaimNodeFieldsHidden": ({f"netclaim_config_fields_hidden{{{AT}}}": "1x90"}, 4, 6, {}),
     "NetclaimDaemonMissing": ({f'netclaim_daemon_connected{{{AT},daemon="netnsd"}}': "0x90"}, 4, 6,
                               {"daemon": "netnsd"}),
+    "NetclaimNoNRI": ({f'netclaim_daemon_registered{{{AT},daemon="nrihookd"}}': "0x90"}, 4, 6, {"daemon": "nrihookd"}),
+    "NetclaimNoKubelet": ({f'netclaim_daemon_registered{{{AT},daemon="draplugind"}}': "0x90"}, 4, 6, {"daemon": "draplugind"}),
+    "NetclaimPodNetworkFails": ({failing("web"): "1x90"}, 0, 1, {"parent": "eth1", "cause": "router-lost"},
+                                "router-lost on worker-1, parent eth1, for pod shop/web in network lan"),
     "NetclaimDaemonRestarts": ({f'netclaim_daemon_connections_total{{{AT},daemon="netnsd"}}': "1+1x90"}, 3, 60,
                                {"daemon": "netnsd"}),
     "NetclaimPodsDoNotStart": ({f'netclaim_operations_total{{{AT},operation="attach",result="internal"}}': "0+1x90"},
@@ -87,11 +96,11 @@ def promtool(directory, *command, **files):
     return done.stdout
 
 
-def expected(alert, labels):
+def expected(alert, labels, summary=None):
     """The alert as it fires, for promtool."""
     labels = labels if "config" in labels else {"instance": "worker-1", "job": "netclaim", **labels}
     annotations = {key: re.sub(r"\{\{ \$labels\.(\w+) \}\}", lambda m: labels[m[1]], text)
-                   for key, text in ALERTS[alert]["annotations"].items()}
+                   for key, text in (ALERTS[alert]["annotations"] | ({"summary": summary} if summary else {})).items()}
     return {"exp_labels": {**labels, **ALERTS[alert]["labels"]}, "exp_annotations": annotations}
 
 
@@ -116,10 +125,29 @@ def test_a_healthy_node_is_quiet(tmp_path):
 
 @pytest.mark.parametrize("alert", ALERTS)
 def test_alert(tmp_path, alert):
-    changed, quiet, fires, labels = TROUBLE[alert]
-    checks = [(alert, quiet, []), (alert, fires, [expected(alert, labels)])]
+    changed, quiet, fires, *labels_and_summary = TROUBLE[alert]
+    checks = [(alert, quiet, []), (alert, fires, [expected(alert, *labels_and_summary)])]
     promtool(tmp_path, "test", "rules", "test.yaml", rules=RULES,
              test={"rule_files": ["rules.yaml"], "tests": [case({**HEALTHY, **changed}, checks)]})
+
+
+def test_one_alert_for_all_pods_of_a_parent(tmp_path):
+    """The pods fail one after the other, in two networks. topk() takes the pod with two devices."""
+    fails, held = "NetclaimPodNetworkFails", "NetclaimDeviceHeld"
+    series = {failing(f"web-{i}", ("lan", "iot")[i % 2]): "_ " * (i % 3) + "1x60 stale" for i in range(1, 100)}
+    series[failing("web-0")] = "2x60 stale"
+    series[failing("nic", "fast", "", "no-carrier")] = "1x60 stale"
+    for pool, n in ("lan", 51), ("iot", 50), ("fast", 2):  # one more device of "fast" has another problem
+        series[f'netclaim_allocation_problems{{{AT},manager="m",pool="{pool}"}}'] = f"{n}x60"
+    alerts = [
+        expected(fails, {"parent": "eth1", "cause": "router-lost"},
+                 "router-lost on worker-1, parent eth1, for pod shop/web-0 in network lan (101 interfaces of pods fail)"),
+        expected(fails, {"cause": "no-carrier"}, "no-carrier on worker-1, for pod shop/nic in network fast"),
+    ]
+    checks = [(fails, 2, alerts), (fails, 40, alerts), (fails, 64, []),
+              (held, 40, [expected(held, {"manager": "m", "pool": "fast"})])]
+    promtool(tmp_path, "test", "rules", "test.yaml", rules=RULES,
+             test={"rule_files": ["rules.yaml"], "tests": [case(series, checks)]})
 
 
 def test_queries_of_the_dashboard(tmp_path):

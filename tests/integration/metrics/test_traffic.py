@@ -20,6 +20,7 @@ ON_WIRE = {"podIfName": "net1", "interface": {"addresses": ["10.8.0.5/24"]}}
 NAMES = {"bytes": "Bytes", "packets": "Packets", "dropped": "Drops", "errors": "Errors"}
 VFIO = {"driver": "vfio-pci"}
 CAUSES = "ingress", "egress", "spoofing", "bandwidth", "bridged"
+FAILING = "netclaim_pod_network_failing"  # no metric of the traffic
 OF_FILTERS = [f"netclaim_pod_{cause}_drops_total" for cause in CAUSES]
 
 
@@ -43,7 +44,8 @@ def metrics(node, connection=None):
     connection = connection or ask_for_metrics(node)
     text = connection.getresponse().read().decode()
     connection.close()
-    return [f for f in text_string_to_metric_families(text) if f.name.startswith("netclaim_pod_")]
+    families = [f for f in text_string_to_metric_families(text) if f.samples or f.name != FAILING]
+    return [f for f in families if f.name.startswith("netclaim_pod_")]
 
 
 def rows(node, *options):
@@ -88,7 +90,7 @@ def test_counters_are_those_of_the_pod(node):
         named = {f"netclaim_pod_{ways[k[:2]]}_{k[2:].lower()}_total": v for k, v in wanted.items()}
         assert samples == named | {"netclaim_pod_carrier": 1}
         page = (ROOT / "man/netclaim-metrics.7.scd").read_text().replace("\\", "")
-        documented = re.findall(r"\*(netclaim_pod_\w+)\*\{(.*?)\}", page)
+        documented = re.findall(rf"\*(?!{FAILING})(netclaim_pod_\w+)\*\{{(.*?)\}}", page)
         assert dict(documented) == dict.fromkeys([*samples, *OF_FILTERS], ",".join(labels))
 
         wanted, table = while_still(use.pod, lambda: node.statctl("traffic", "--pod", pod))

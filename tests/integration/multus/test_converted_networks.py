@@ -172,7 +172,6 @@ def add_parent(node, world, rundir, is_adapter):
         node.tree = SysfsTree(rundir / "sys")
         world.cable(PARENT)
         world.node.ip(f"link set {PARENT} up")
-        world.node.links()  # has the kernel update the carrier now
         return
     (rundir / "adapters").mkdir()
     node.simulation = world.enter_context(Simulation(rundir / "adapters", world.node, world.peer))

@@ -2,18 +2,21 @@
 """`statctl test` on a host: what it says of a wire on which the test has made a known mistake."""
 
 import json
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
 from dhcpd import Dhcpd
 from planning_node import BRIDGE, JUMBO, PlanningNode
+from procs import BUILD, STATD_USER
 from world import LAN as LAN_BRIDGE
 from world import LAN_SUBNETS, PEER, ROUTER, UPLINK
-from world_node import PORT
+from world_node import FUNCTIONS, PORT
 
 pytestmark = pytest.mark.needs_root
 
 LAN = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-192.0.2.209"}
+VFS = {"name": "vfs", "type": "sriov", "parent": PORT, "subnet": "10.8.0.0/24", "gateway": PEER[0]}
 
 
 @pytest.fixture
@@ -39,8 +42,7 @@ def test_healthy_networks(node):
         LAN
         | {"name": "port", "type": "bridge", "parent": BRIDGE, "range": "192.0.2.210-219"}
         | {"gateway": ROUTER[0]},
-        {"name": "vfs", "type": "sriov", "parent": PORT, "subnet": "10.8.0.0/24"}
-        | {"gateway": PEER[0]},
+        VFS,
         {"name": "alone", "subnet": "10.7.0.0/24"},
     )
     status, rows = run_test(node)
@@ -50,14 +52,75 @@ def test_healthy_networks(node):
     assert summaries(rows["alone"]) == ["none", "not tested"]
     said = node.on_host("statctl", "test", "lan").stdout
     assert said.split()[:3] == ["NETWORK", "NODE", "ADDRESS"] and "192.0.2.20" in said
-    assert said.endswith("3 checks passed, and 1 could not be made.\n")
+    assert said.endswith("3 checks passed, and 1 could not be made. Another host answered.\n")
+    assert node.on_host("statctl", "test").stdout.endswith("answered, except on alone.\n")
 
 
 def test_router_that_answers_no_ping_is_no_failure(node, world):
     world.peer.run("sysctl", "-w", "net.ipv4.icmp_echo_ignore_all=1")
     node.start(LAN)
     status, rows = run_test(node)
-    assert (status, summaries(rows["lan"])) == (0, ["ok", "not tested"])
+    assert (status, summaries(rows["lan"])) == (0, ["only ARP", "not tested"])
+    router = rows["lan"]["router"]
+    assert router["result"] == "not-checked" and "not even the node's" in router["reason"]
+
+
+@pytest.mark.parametrize("parent", [{}, {"parent": UPLINK}], ids=["default", "explicit"])
+def test_subnet_of_another_lan_without_a_gateway(node, parent):
+    """An isolated network may be intended, so it is no failure."""
+    node.start({"name": "lan", "subnet": "192.168.0.0/24"} | parent)
+    status, rows = run_test(node)
+    router = rows["lan"]["router"]
+    assert (status, router["result"]) == (0, "not-checked")
+    assert f"outside the subnet {LAN_SUBNETS[0]} of the parent's LAN" in router["reason"]
+    assert not rows["lan"]["outsideHostAnswered"]
+
+
+def test_silent_router_on_a_second_adapter(node, world):
+    world.node.ip(f"address add 10.9.0.10/24 dev {JUMBO}")
+    node.start({"name": "lan", "parent": JUMBO, "subnet": "10.9.0.0/24", "gateway": "10.9.0.1"})
+    assert run_test(node)[1]["lan"]["router"]["causes"] == ["gateway", "parent"]
+
+
+def test_node_as_the_router_is_no_other_host(node, world):
+    world.node.ip(f"address add 10.9.0.1/24 dev {BRIDGE}")
+    private = {"subnet": "10.9.0.0/24", "gateway": "10.9.0.1"}
+    node.start({"name": "lan", "type": "bridge", "parent": BRIDGE} | private)
+    done = node.on_host("statctl", "test")
+    assert done.returncode == 0 and done.stdout.endswith("No other host answered.\n"), done.stdout
+
+
+@pytest.mark.parametrize("is_dropped", [False, True])
+def test_view_of_a_node_that_may_not_ping(node, world, is_dropped):
+    """statd's container has no CAP_NET_RAW, and a new namespace allows no ping sockets."""
+    if is_dropped:
+        chain = "chain in { type filter hook input priority 0; udp dport 33434 drop; }"
+        world.peer.run("nft", f"table ip firewall {{ {chain}; }}")
+    node.start(LAN)
+    statctl = [BUILD / "statctl", "--runtime-dir", node.runtime_dir, "agent"]
+    agent = ["setpriv", "--bounding-set=-net_raw", "--inh-caps=-net_raw", *statctl]
+    run = "--statd-user", STATD_USER, "--quiet", "--name=probe-1", "--network=lan", "--"
+    script = f"echo '{json.dumps({'viewOfPods': 'probe-'})}' | \"$@\""
+    done = node.on_host("netclaim-run", *run, "sh", "-c", script, "sh", *node.host.inside(*agent))
+    [pod] = json.loads(done.stdout)["pods"]
+    assert pod["routers"] == [{"address": ROUTER[0], "refusesUDP": not is_dropped}]
+
+
+@pytest.mark.slow
+@pytest.mark.second_tier("plan and test")
+def test_carrier_that_comes_late(node, world):
+    """The time is the subject: the pings alone give up after three seconds."""
+    for function in FUNCTIONS:
+        world.peer.ip(f"link set far-{function} down")
+    node.start(VFS)
+    with ThreadPoolExecutor() as pool:
+        running = pool.submit(run_test, node)
+        node.statd.wait_log("devices attached")
+        assert not wait([running], timeout=8).done
+        for function in FUNCTIONS:
+            world.peer.ip(f"link set far-{function} up")
+        status, rows = running.result()
+    assert (status, summaries(rows["vfs"])) == (0, ["ok", "1500"]), rows
 
 
 def test_wrong_gateway(node):
@@ -94,6 +157,12 @@ def test_filter_without_ping_is_not_blamed_on_the_wire(node):
     assert status == 0 and "egress filter" in rows["lan"]["router"]["reason"], rows
 
 
+def test_ingress_filter_lets_the_routers_answer_in(node):
+    node.start(LAN | {"ingress": [{"ports": [{"port": 80}]}]})
+    status, rows = run_test(node)
+    assert (status, summaries(rows["lan"])) == (0, ["ok", "1500"]), rows
+
+
 SCARCE = {
     "fixed": ({"name": "lan", "address": "192.0.2.53/24"}, "fixed address"),
     "mac": (
@@ -118,6 +187,16 @@ def test_never_takes_the_last(node, scarce):
     status, rows = run_test(node)
     assert status == 0 and reason in rows["lan"]["address"]["reason"], rows
     assert "claim prepared" not in node.statd.log
+
+
+@pytest.mark.parametrize("network", [LAN, VFS], ids=["macvlan", "vf"])
+def test_takes_the_last_device_on_request(node, network):
+    node.start(network | {"count": 1})
+    done = node.on_host("statctl", "test")
+    assert done.returncode == 0 and "add --last-device" in done.stdout
+    assert done.stdout.splitlines()[-1].startswith("Not checked: no check could be made.")
+    status, rows = run_test(node, "--last-device")
+    assert (status, summaries(rows[network["name"]])) == (0, ["ok", "1500"]), rows
 
 
 def test_network_of_which_no_pod_starts(node):

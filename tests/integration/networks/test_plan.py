@@ -238,11 +238,21 @@ def test_running_pods_get_the_new_gateway_of_a_range(node, procs):
     assert pods["changing"] and not pods["keepingOldSettings"]
 
 
-def test_pods_of_a_macvlan_keep_ipvlan_from_their_parent(node, procs):
+def test_present_pods_exclude_a_mode(node, procs):
+    node.start(LAN | {"parent": JUMBO})
+    hold(node, procs, "lan")
+    network = node.planned(LAN | {"parent": JUMBO, "mode": "passthru"})["lan"]
+    assert network["result"] == "bad" and "present pods have left" in reasons(network), network
+
+
+def test_present_pods_are_blamed_only_if_the_kernel_has_ipvlan(node, procs):
     node.start(LAN)
     hold(node, procs, "lan")
+    add = "ip link add wire type veth && ip link add link wire name child type ipvlan"
+    has_ipvlan = subprocess.run(["unshare", "--net", "sh", "-c", add], check=False).returncode == 0
     network = node.planned(LAN | {"type": "ipvlan"})["lan"]
-    assert network["result"] == "bad" and "beside those of macvlan" in reasons(network), network
+    cause = "beside those of macvlan" if has_ipvlan else "modprobe ipvlan"
+    assert network["result"] == "bad" and cause in reasons(network), network
 
 
 def test_file_with_a_mistake(node):

@@ -199,6 +199,27 @@ def test_pod_keeps_its_network_over_a_boot(adapter_node):
 
 
 @needs_root
+def test_full_vf_pool_is_shown(adapter_node):
+    node = adapter_node
+    first, second = node.simulation.add("ice", "port0", 2).functions
+    start(node, {"name": "other", "type": "sriov", "parent": "port1"}, vlan(20), vlan(21))
+    with use(node, first, "vlan20"), use(node, second, "vlan21"):
+        for command in ["pools"], ["explain", "vlan20"], ["explain", "fast"]:
+            shown = " ".join(node.statctl(*command).split())
+            assert "2 VFs for 2 networks, and 0 are free" in shown
+        assert "free none" in " ".join(node.statctl("explain", "vlan20").split())
+
+
+@needs_root
+def test_forgotten_vf_pool_is_named(adapter_node):
+    node = adapter_node
+    node.simulation.add("ice", "port0", 2)
+    apart = {name: value for name, value in vlan(21).items() if name != "vfPool"}
+    start(node, vlan(20), apart)
+    wait_for(lambda: "vlan21 has no count, so it takes 8" in str(node.notes()), 15, node.notes)
+
+
+@needs_root
 def test_commands_of_a_host(procs, rundir, world):
     node = PlanningNode(procs, rundir, world)
     untagged = {"type": "sriov", "parent": PORT, "vfPool": "fast", "subnet": "10.8.0.0/24"}
@@ -212,6 +233,8 @@ def test_commands_of_a_host(procs, rundir, world):
     assert ["10.8.0.2" in str(rows[0]), "10.8.0.4" in str(rows[2])] == [True, True], rows
     done = node.plan(*networks, networks[0] | {"name": "n5", "range": "10.8.0.50-59"})
     assert done.returncode == 0 and "n5" in done.stdout, done.stdout + done.stderr
+    done = node.plan(*(each | {"vfPool": each["name"] + "-own"} for each in networks))
+    assert "n4 has no count, so it takes 8" in " ".join(done.stdout.split()), done.stdout
 
 
 @needs_root

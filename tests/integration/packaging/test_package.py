@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+import debian_hosts
 import procs as procs_module
 from procs import ROOT, wait_for
 from systemd_node import SystemdNode, configure
@@ -19,9 +20,7 @@ pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.xdist_group(
 
 @pytest.fixture(scope="module")
 def package():
-    subprocess.run(["make", "-s", "deb"], cwd=ROOT, check=True, capture_output=True)
-    path, = (ROOT / "build/deb").glob("*.deb")
-    return path
+    return debian_hosts.package()  # which keeps other tests from running `make deb` at the same time
 
 
 @pytest.fixture

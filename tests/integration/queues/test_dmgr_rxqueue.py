@@ -146,8 +146,9 @@ def test_port_that_flaps_is_one_fault(node, host):
         return [fault["message"] for fault in node.devices()["nic0"].get("faults", ())]
     assert not faults()
     before = node.status()["revision"]
-    flaps = "".join(f"link set nic0-peer {state}\n" for _ in range(500) for state in ("down", "up"))
-    subprocess.run([*node.host.inside(), "ip", "-batch", "-"], input=flaps, text=True, check=True)
+    # without `link show`, a busy kernel may report only the last state
+    flaps = "".join(f"link set nic0-peer {state}\nlink show nic0\n" for _ in range(500) for state in ("down", "up"))
+    subprocess.run([*node.host.inside(), "ip", "-batch", "-"], input=flaps, text=True, check=True, stdout=subprocess.DEVNULL)
     wait_for(faults, what="the fault")
     assert [fault.partition(",")[0] for fault in faults()] == ["port nic0 has lost its carrier repeatedly"]
     assert node.status()["revision"] - before <= 3  # the carrier, the fault, and its taint

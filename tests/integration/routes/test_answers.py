@@ -338,8 +338,13 @@ def test_full_table_drops_nothing(node, world):
         assert answer_source(known, server, OWN[0]) == OWN[0]
         assert_answers(world.host, use.pod, OWN[0])
         assert_answers(world.host, use.pod, use.pod.addresses[0])
-        found = node.run_statctl("diagnose", f"default/name-of-{use.sandbox['podUID']}")
-        assert found.returncode == 4 and f"UDP clients of {OWN[0]} is full" in found.stdout
+
+        def is_reported():
+            """An older kernel can take too long to list the set, which is then "not checked"."""
+            found = node.run_statctl("diagnose", f"default/name-of-{use.sandbox['podUID']}")
+            return found.returncode == 4 and f"UDP clients of {OWN[0]} is full" in found.stdout
+
+        wait_for(is_reported, 10, "the report of the full set")
 
 
 @families

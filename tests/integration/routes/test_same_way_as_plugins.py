@@ -23,6 +23,7 @@ import pytest
 from lan_node import slow_down
 from procs import wait_for
 from program_sites import NEW_NODE_ADDRESS, PLAIN, PREFERRED, NetclaimSite, PluginSite
+from settling import settle
 from world import HOST, OUTSIDE, POD_GATEWAY, ROUTER, UPLINK, World, configure
 
 pytestmark = pytest.mark.needs_root
@@ -148,7 +149,6 @@ TUNNEL = (
     "link add tun0 type veth peer name tun1",
     "link set tun1 up",
     "link set tun0 up",
-    "link show tun0",  # has the kernel notice the carrier now
     *(f"address add {a}/{n} dev tun0" for a, n in zip(TUNNEL_ADDRESS, LENGTHS, strict=True)),
 )
 NEIGHBORS = [
@@ -199,7 +199,7 @@ class Sender(contextlib.ExitStack):
         self.addresses = {"eth0": pod.addresses, "net1": pod.lan}
         pod.run("sysctl", "-w", "net.ipv4.ping_group_range=0 0")
         pod.run("sysctl", "-w", *(f"net.ipv6.conf.{c}.accept_dad=0" for c in ("default", "net1")))
-        configure(pod, *TUNNEL, *NEIGHBORS)
+        assert all(self.change(0, TUNNEL))
         with pod.entered():
             self.capture = self.enter_context(
                 socket.socket(socket.AF_PACKET, socket.SOCK_RAW, socket.htons(ETH_P_ALL))
@@ -218,6 +218,7 @@ class Sender(contextlib.ExitStack):
                     ["ip", *option, *words, *nodad], capture_output=True, check=False
                 )
                 succeeded.append(done.returncode == 0)
+                settle(self.pod, " ".join([*words, *nodad]))
         if TUNNEL[0] in commands:
             configure(self.pod, *NEIGHBORS)
         return succeeded

@@ -225,4 +225,6 @@ def test_full_set_moves_no_flow_out_of_the_tunnel(node, world, pod):
             for port in range(10_000, 43_000):
                 busy.sendto(b"", (OUTSIDE[0], port))
     check_own_udp(world, pod, far, 0, PORTS[0])
-    assert "behind the router is full" in node.run_statctl("diagnose", "vpn").stdout
+    # an older kernel can take too long to list the set, which is then "not checked"
+    hint = "behind the router is full"
+    wait_for(lambda: hint in node.run_statctl("diagnose", "vpn").stdout, 10, "the hint")

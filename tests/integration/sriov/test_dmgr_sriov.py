@@ -88,6 +88,8 @@ class Host(Netns):
         link, = json.loads(self.ip(f"-json -details addr show dev {name}"))
         link["flags"] = sorted(set(link["flags"]) - {"LOWER_UP", "NO-CARRIER"})
         link["altnames"] = sorted(link.get("altnames", []))
+        for address in link["addr_info"]:
+            address.pop("tentative", None)  # the kernel clears it some time after the link has come up
         return {key: value for key, value in link.items() if key not in ("operstate", "qdisc")}
 
 

@@ -132,7 +132,7 @@ def test_kubectl_that_has_called_the_plugin_gets_its_options(plugin, tmp_path):
     (tmp_path / "my kubectl").chmod(0o755)
     options = ["--kuberc=rc", "--as-user-extra=a=b", "--disable-compression"]
     assert plugin({"a": 0}, *options, "devices", KUBECTL_PATH=str(tmp_path / "my kubectl"))[0] == 0
-    assert [call[:4] for call in plugin.calls] == [["--mine", *options]] * 3
+    assert [call[:4] for call in plugin.calls] == [["--mine", *options]] * 4
     assert plugin({"a": 0}, "devices", KUBECTL_PATH="/var/lib/rancher/k3s/data/bin/k3s")[:2] == (0, ["pod-a"])
 
 
@@ -260,6 +260,43 @@ def test_first_question_is_answered(plugin, question):
     for command, status in ("explain", 0), ("diagnose", 4):
         assert plugin({"b": 1}, command, "ns/web", NODE=node, RECORDS=records(*lines))[0] == status
         assert answer in plugin.stdout and not any("exec" in call for call in plugin.calls)
+
+
+def test_fault_of_a_node_is_no_reason_for_a_higher_count(plugin):
+    """The pod selects node a. The operator passes on that node's cause, or only a taint shows that there is one."""
+    def problem(*lines):
+        shown = records(*lines, WAITS, f"limit|{DRIVER}/lan|1").replace("device\ta\td\tlan\t\t\t\n", "")
+        plugin({}, "explain", "ns/web", "-ojson", NODE="", RECORDS=shown)
+        [row] = json.loads(plugin.stdout)
+        assert "raise" not in row["problem"]
+        return row["problem"]
+
+    cause, tainted = "parent eth1 has no carrier", "device|a|d|lan|||tainted"
+    lacks, b_is_full = ["network|lan", f"lacks|a|{cause}"], claim_of("x/b", "b")
+    for lines in lacks, [*lacks, tainted], [*lacks, *b_is_full]:
+        assert problem(*lines).startswith(f"not scheduled: Not offered by a: {cause}. ")
+    assert "free interface of this network: b. Let the pod run there." in problem(*lacks)
+    assert "--node=a explain d" in problem(tainted) and "--node=a explain d" in problem(tainted, *b_is_full)
+    assert "Not offered by a: no NRI. " in problem("network|lan", "health|warning|NoNRI|a: no NRI|0")
+    assert "Let the pod run there." in problem()  # node a has withdrawn its devices, and no operator runs
+    assert problem(*lacks, f"lacks|c|{cause}").count(cause) == 1
+
+
+def test_full_node_is_a_reason_for_a_higher_count(plugin):
+    plugin({}, "explain", "ns/web", NODE="", RECORDS=records(*claim_of("x/a", "a"), WAITS, f"limit|{DRIVER}/lan|1"))
+    assert "this network: b. Let the pod run there, or raise the count" in plugin.stdout
+
+
+def test_verdicts_of_node_and_operator_are_passed_on(plugin):
+    of_parent = "b: all 2 pods of the parent eth1 fail: the router does not answer"
+    lines = ["network|lan", f"health|bad|RouterLost|{of_parent}|2"]
+    for name in "web", "db":
+        lines += [*claim_of(f"ns/{name}", "b", "|||0"), "problems|2", "condition|True|Impaired|slow||Ready",
+                  "condition|True|Attached|||NetworkReady", "condition|False|RouterLost|no answer||NetworkHealthy"]
+    shown = records(*lines, *RUNS, "pod|ns|db|u2|b|", "uses|db|db")
+    said = plugin({}, "pods", RECORDS=shown)[2]
+    assert plugin.stdout.count("RouterLost: no answer") == 2 and said == f"lan: {of_parent}\n"
+    assert plugin({"b": 0}, "explain", "ns/web", RECORDS=shown) == (0, ["pod-b"], f"lan: {of_parent}\n")
 
 
 def test_remedy_fits_what_the_scheduler_lacks(plugin):

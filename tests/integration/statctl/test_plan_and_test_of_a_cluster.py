@@ -20,13 +20,14 @@ NODE_INFO = {
 NODE_STATUS = {"conditions": [{"type": "Ready", "status": "True"}], "nodeInfo": NODE_INFO}
 
 
-def run_on_cluster(argv, node_configs, agent, listed=None):
+def run_on_cluster(argv, node_configs, agent, listed=None, cluster_configs=()):
     """The exit status and the JSON. agent(number of the pod, request) answers for the pods.
     listed gets the objects that statctl has read."""
     pods = []
     lists = {
         "nodes": [{"metadata": each["metadata"], "status": NODE_STATUS} for each in node_configs],
         "ciliumnetworkdrivernodeconfigs": node_configs,
+        "ciliumnetworkdriverclusterconfigs": cluster_configs,
         "pods": [{"metadata": {"name": "netclaim-x"}}],
     }
 
@@ -148,3 +149,71 @@ def test_node_from_which_netclaim_was_removed_is_left_out(manager, spec, observe
     other["status"]["observedGeneration"] = observed
     _, printed = run_on_cluster(["test"], [offering("a"), other], probe)
     assert {row["node"] for row in printed["tests"]} == ({"a", "b"} if is_tested else {"a"})
+
+
+FILTERED = LAN | {"ingress": [{"ports": [{"port": 80}]}]}
+MISTYPED = {"networks": [FILTERED | {"gateway": "10.8.0.2"}]}
+LAST_GOOD = {"lastGood": {"generation": 2, "specJSON": json.dumps({"networks": [LAN]})}}
+STALLED = {"type": "Stalled", "status": "True", "message": "the router is silent"}
+
+
+def stopped(*conditions):
+    status = LAST_GOOD | {"conditions": conditions}
+    return {"metadata": {"name": "netclaim"}, "spec": {"spec": MISTYPED}, "status": status}
+
+
+def refused_by_node():
+    config = offering("a") | {"spec": MISTYPED}
+    config["status"]["conditions"] += [STALLED, {"type": "Accepted", "status": "False"} | LAST_GOOD]
+    return config
+
+
+def plan_beside(tmp_path, document, node_config, *cluster_configs):
+    path = tmp_path / "planned.yaml"
+    path.write_text(json.dumps(document))
+    answer = {"networks": {"lan": {"result": "good"}}, "hasNRI": True}
+    argv = ["plan", path]
+    return run_on_cluster(argv, [node_config], lambda *_: answer, None, cluster_configs)[1]
+
+
+@pytest.mark.parametrize(
+    ("conditions", "network", "fields"),
+    [
+        ([STALLED], LAN, []),
+        ([STALLED], FILTERED, ["ingress"]),
+        ([STALLED], MISTYPED["networks"][0], ["gateway", "ingress"]),
+        ([], FILTERED, ["gateway"]),
+    ],
+    ids=["back", "corrected", "the same again", "in progress"],
+)
+def test_plan_compares_with_what_is_in_force(tmp_path, conditions, network, fields):
+    node = {"metadata": {"name": "a", "managedFields": [{"manager": "netclaim-operatord"}]}}
+    plan = plan_beside(tmp_path, {"networks": [network]}, node, stopped(*conditions))
+    assert sorted(plan["networks"][0]["fields"]) == fields
+    unchecked = [each["reason"] for each in plan["findings"] if each["result"] == "not-checked"]
+    assert any(STALLED["message"] in reason for reason in unchecked) == bool(conditions)
+
+
+@pytest.mark.parametrize("is_values", [True, False], ids=["values", "NodeConfig"])
+def test_plan_compares_with_what_a_refusing_node_runs(tmp_path, is_values):
+    spec = {"networks": [FILTERED]}
+    head = {"apiVersion": "cilium.io/v2alpha1", "kind": "CiliumNetworkDriverNodeConfig"}
+    document = spec if is_values else head | {"metadata": {"name": "a"}, "spec": spec}
+    assert plan_beside(tmp_path, document, refused_by_node())["networks"][0]["fields"] == [
+        "ingress"
+    ]
+
+
+@pytest.mark.parametrize(
+    ("node", "cluster_configs", "expected"),
+    [
+        (offering("a"), [stopped(STALLED)], "ClusterConfig netclaim is not rolled out"),
+        (refused_by_node(), [], "node a refuses its NodeConfig"),
+        (offering("a"), [stopped()], None),
+    ],
+    ids=["stopped", "refused", "in force"],
+)
+def test_test_says_that_a_change_is_not_in_force(node, cluster_configs, expected):
+    status, printed = run_on_cluster(["test"], [node], probe, None, cluster_configs)
+    reasons = [row["address"].get("reason") for row in printed["tests"][1:]]
+    assert status == 0 and [expected in r for r in reasons] == ([True] if expected else [])

@@ -205,6 +205,39 @@ def test_status_of_failures(check):
     assert status == 2 and "no object that netclaim reads" in line
 
 
+# --- what is skipped
+
+
+def pod(name):
+    return {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": name}, "spec": {}}
+
+
+def test_skipped_documents_are_named(check):
+    status, out, err = check.of(pod("web"), {"netwroks": []}, claim(), args=["--strict"])
+    assert (status, err, out[-1]) == (0, [], "Not checked: Pod web, a.yaml:7 (no kind, networks or nodeConfig.pools)")
+    many = [claim(), {"apiVersion": "v1", "kind": "List", "items": [pod(f"p{i}") for i in range(40)]}]
+    assert check.of(*many)[1][-1] == "Not checked: Pod p0, Pod p1, Pod p2, Pod p3, Pod p4 and 35 more, which -o json lists"
+    skipped = json.loads("".join(check.of(pod("web"), *many, args=["-ojson"])[1]))["skippedDocuments"]
+    assert len(skipped) == 41 and skipped[0] == {"file": "a.yaml", "line": 1, "kind": "Pod", "name": "web"}
+
+
+@pytest.mark.parametrize("metadata", [None, 5, {"name": 5}, {"name": "a\x1b[2J\n" * 200}])
+def test_skipped_document_may_have_any_name(check, metadata):
+    status, out, err = check.of(claim(), pod("web") | {"metadata": metadata})
+    assert (status, err) == (0, []) and out[-1].startswith("Not checked: Pod") and out[-1].isprintable() and len(out[-1]) < 300
+
+
+def test_values_that_are_not_looked_at_are_named(check):
+    values = {"networks": [{"name": "lan", "type": "macvlan", "parent": "eth1"}], "driverName": DRIVER, "sharedNetworks": False}
+    assert check.of(values)[1] == ["a.yaml:1: values: accepted"]
+    values |= {"opertor": {"enabled": True}, "image": {"tga": "1"}}
+    status, out, _ = check.of(values, args=["--strict"])
+    assert (status, out[-1]) == (0, "Not checked: values that only Helm checks: opertor, image")
+    skipped = json.loads("".join(check.of(values, args=["-ojson"])[1]))["skippedValues"]
+    assert skipped == [{"file": "a.yaml", "name": "opertor"}, {"file": "a.yaml", "name": "image"}]
+    assert "Not checked" not in "".join(check.of(values, pod("web"), args=["--expand"])[1])
+
+
 # --- other drivers
 
 

@@ -11,6 +11,7 @@ from lan_node import NETWORK, LanNode, addresses_of, drop_foreign_macs, kinds, p
 from procs import BUILD, STATD_USER, wait_for
 from world import (
     HOST,
+    LAN,
     LAN_SUBNETS,
     NODE,
     OUTSIDE,
@@ -109,6 +110,16 @@ def test_port_that_drops_foreign_mac_addresses(node, world):
         assert kinds(node) == ["router-silent"]
 
 
+def test_own_subnet_behind_a_port_that_drops_foreign_mac_addresses(node, world):
+    world.peer.ip(f"address add 192.168.7.1/24 dev {LAN}")
+    drop_foreign_macs(world)
+    network = {"name": "lan", "parent": UPLINK, "subnet": "192.168.7.0/24"}
+    with web(node, network | {"gateway": "192.168.7.1"}):
+        assert "hypervisor or switch allow further MAC addresses" in cause(node)
+        world.peer.run("nft", "delete table netdev port")
+        assert cause(node) is None
+
+
 @pytest.mark.in_vm
 def test_wrong_vlan(node):
     with web(node, ON_WIRE | {"vlan": 30, "gateway": PEER[0]}):
@@ -142,6 +153,7 @@ def test_wrong_subnet(node):
             assert "correct the network's subnet" in cause(node, direction, HOST[0])
         use.pod.run("sh", "-c", "/bin/busybox ping -c1 -W1 192.168.7.99 || true")
         assert "check the network's subnet" in cause(node, "to", "192.168.7.99")
+        assert "hypervisor" in cause(node, "to", "192.168.7.99")
 
 
 def test_wrong_subnet_with_a_gateway(node):

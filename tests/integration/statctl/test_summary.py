@@ -54,12 +54,56 @@ def test_list_that_cannot_be_read_is_not_called_good(tmp_path, unread):
     assert rollout["result"] == "not-checked" and "request timed out" in rollout["message"]
 
 
+@pytest.mark.parametrize("daemon_sets", [None, [], [{}], [{"status": {}}]])
+def test_daemons_without_counts_are_not_called_good(tmp_path, daemon_sets):
+    assert summary_of(tmp_path, {"daemonsets": daemon_sets})["daemons"]["result"] == "not-checked"
+
+
+def test_reply_without_pods_is_not_called_good(tmp_path):
+    """The played plugin answers with an empty object."""
+    text = PlayedPlugin(tmp_path, {}).run("summary").read_text()
+    assert "0 with a problem" not in text and "not checked: pods.withDevices" in text
+
+
 @pytest.mark.parametrize(("selected", "status"), [(0, 0), (1, 4)])
 def test_network_for_an_empty_group_of_nodes_is_no_fault(tmp_path, selected, status):
     network = {"name": "lan", "nodes": {"selected": selected, "offering": 0}}
     for n_nodes in 2, selected:
         lists = cluster(conditions=COMPLETE, networks=[network], nodes={"selected": n_nodes})
         assert summary_of(tmp_path, lists)["status"] == status
+
+
+@pytest.mark.parametrize(("result", "shown", "status"), [("bad", "bad", 4), ("warning", "good", 0)])
+def test_health_is_that_of_the_operator(tmp_path, result, shown, status):
+    health = {"result": result, "reason": "OfALaterRelease", "message": "a: the node's cause"}
+    network = {"name": "lan", "nodes": {"selected": 2, "offering": 2}, "health": health}
+    summary = summary_of(tmp_path, cluster(conditions=COMPLETE, networks=[network]))
+    [lan] = summary["networks"]
+    assert (lan["result"], lan["problem"], lan["health"]) == (shown, health["message"], health)
+    assert summary["status"] == status
+
+
+@pytest.mark.parametrize(
+    ("cause", "reason", "node"),
+    [("router-lost", "RouterLost", "b"), ("altered", "DeviceAltered", "a")],
+)
+def test_failures_of_nodes_without_an_operator(tmp_path, cause, reason, node):
+    """A cause that concerns the network comes before one of a single pod."""
+
+    def config(name, its_cause):
+        failure = {"network": "lan", "cause": its_cause, "pods": 2, "message": f"is {its_cause}"}
+        conditions = [
+            {"type": "NetworksOffered", "status": "True", "networks": [{"name": "lan"}]},
+            {"type": "NetworksHealthy", "status": "False", "failures": [failure]},
+        ]
+        return {"metadata": {"name": name}, "spec": {}, "status": {"conditions": conditions}}
+
+    summary = summary_of(tmp_path, {NODE_CONFIGS: [config("b", cause), config("a", "altered")]})
+    [lan] = summary["networks"]
+    assert lan["health"]["reason"] == reason and lan["podsFailing"] == 4
+    causes = "all report this cause" if cause == "altered" else "report different causes"
+    assert lan["problem"] == f"{node}: is {cause} (in all, 4 pods fail on 2 nodes, which {causes})"
+    assert summary["status"] == (4 if cause == "router-lost" else 0)
 
 
 @pytest.mark.parametrize(("observed", "result"), [(1, "good"), (2, "bad")])
@@ -97,13 +141,15 @@ def test_status_that_the_crd_hides_is_not_waited_for(tmp_path):
     assert rollout["result"] == "not-checked" and "k8s/crds" in rollout["message"]
 
 
+ACCEPTS = {"conditions": [{"type": "Accepted", "status": "True"}]}
 REFUSES = {"conditions": [{"type": "Accepted", "status": "False", "message": "a mistake"}]}
 
 
 @pytest.mark.parametrize(
     ("operators", "spec", "statuses", "result", "text"),
     [
-        ([], {}, [{}], "good", "1 node has a NodeConfig"),
+        ([], {}, [ACCEPTS], "good", "1 node has a NodeConfig"),
+        ([], {}, [ACCEPTS, {}], "not-checked", "1 of 2 NodeConfigs has no status, that of n1"),
         ([], {}, [{}, REFUSES], "bad", "1 of 2 NodeConfigs is not applied, that of n1: a"),
         ([], {}, [], "bad", "no node has a NodeConfig"),
         ([], {"networks": [{"name": "lan"}]}, [{}], "bad", "has the field networks.name, which"),

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/status/judge_pods.h"
+
+#include "common/kube/objects/cut_off.h"
+#include "statd/claims/failure.h"
+#include "statd/config/title.h"
+#include "statd/plan/claim_outdated.h"
+#include "statd/state_machine/queue.h"
+#include "statd/upkeep/findings.h"
+#include "statd/upkeep/follow.h"
+#include "statd/upkeep/inspection.h"
+#include "statd/upkeep/routers.h"
+
+/* After a restart of statd, the container runtime passes it the running pods. */
+static bool awaits_sandbox(const struct statd *s, const struct alloc_row *row)
+{
+	return !row_can_be_inspected(s, row) && !row->pod_absent.v &&
+	       peer_is_registered(&s->peers.peer[PEER_NRIHOOKD]);
+}
+
+/* row_is_behind() stays true for a row with PROBLEM_OUTDATED, so it cannot show an update of such a row. */
+static bool is_being_updated(struct statd *s, const struct alloc_row *row)
+{
+	const struct node_claim *claim = node_claim_find(s, row->claim_uid);
+
+	return claim && claim->queue &&
+	       (row->change || claim->chores & DUE(STEP_UPDATE) ||
+		       (!problem_find(row, PROBLEM_OUTDATED) && row_is_behind(s, row)));
+}
+
+/* A pod that cannot get the change has no inspection to wait for. */
+static bool row_awaits_judgement(struct statd *s, const struct alloc_row *row)
+{
+	if (row->state.v != STATE_ATTACHED || row->not_restored.v)
+		return false;
+	if (is_being_updated(s, row))
+		return true;
+	if (!routers_await_verdict(row))
+		return false;
+	return awaits_sandbox(s, row) || (row_can_be_inspected(s, row) && row->change &&
+						 !problem_find(row, PROBLEM_OUTDATED));
+}
+
+bool pods_await_judgement(struct statd *s)
+{
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		if (row_awaits_judgement(s, row))
+			return true;
+	return inspections_judge_a_change(s);
+}
+
+/* NULL if it is not; the caller frees the result. A pod that has the gateway's address answers the probes of all other pods,
+ * so only its own node can report that mistake. */
+static char *why_cut_off(const struct statd *s, const struct alloc_row *row)
+{
+	const struct problem *problem = routers_problem_of_change(row);
+
+	if (problem)
+		return xstrdup(problem->message);
+	return row_has_running_pod(row) ? row_has_gateways_address(&s->config.spec, row) : NULL;
+}
+
+static void judge_pool(const struct statd *s, const struct pool *pool, struct lacks *to)
+{
+	cleanup_free char *first = NULL, *count = NULL;
+	size_t n = 0;
+
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		cleanup_free char *why =
+			str_equal(row->logical_pool, pool->name) ? why_cut_off(s, row) : NULL;
+
+		if (why && n++ == 0)
+			first = take_ptr(why);
+	}
+	if (!first)
+		return;
+	count = xasprintf("%zu", n);
+	(void)lacks_add(to, LACK_CUT_OFF, pool->name, count,
+		"%s has %zu pod%s that a change has left without a router: %s",
+		pool_title_by_name(&s->config.spec.pools, pool->name).s, n, plural(n), first);
+}
+
+void judge_cut_off_pods(const struct statd *s, struct lacks *to)
+{
+	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools)
+		judge_pool(s, pool, to);
+}

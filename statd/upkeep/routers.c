@@ -1,0 +1,332 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "statd/upkeep/routers.h"
+
+#include <inttypes.h>
+
+#include "common/record/check.h"
+#include "common/wire/silence_advice.h"
+
+static const struct next_hops *hops_of(const struct alloc_row *row)
+{
+	static const struct next_hops none;
+
+	return row->routers ? &row->routers->hops : &none;
+}
+
+/* --- remembering -------------------------------------------------------------------------- */
+
+static bool has_family_of(const struct next_hop *a, const struct next_hop *b)
+{
+	return is_ipv6(a->address) == is_ipv6(b->address);
+}
+
+/* Returns the hop that a new one replaces: the previous router, or a gateway that has gone at the same time. Only a hop whose
+ * silence would be a fault counts. */
+static const struct next_hop *find_predecessor(
+	const struct next_hop *hop, const struct next_hops *before, const struct next_hops *now)
+{
+	LIST_FOR_EACH (const struct next_hop, old, before)
+		if (next_hop_must_answer(old) && has_family_of(old, hop) &&
+			((old->is_router.v && hop->is_router.v) ||
+				!next_hop_find(now, old->address)))
+			return old;
+	return NULL;
+}
+
+static struct next_hop remembered(const struct next_hop *hop, const struct next_hops *before,
+	const struct link_findings *found)
+{
+	const struct next_hop *same = next_hop_find(before, hop->address);
+	const struct next_hop *old =
+		same && (next_hop_must_answer(same) || same->is_router.v == hop->is_router.v)
+			? same
+			: find_predecessor(hop, before, &found->next_hops);
+	const char *answered = !old || found->is_intercepted.v ? NULL
+			       : old->answers.v                ? old->address
+							       : old->replaces;
+	const bool has_answered = hop->answers.v || str_equal(answered, hop->address);
+
+	return (struct next_hop){.address = xstrdup(hop->address),
+		.is_router = hop->is_router,
+		.answers = {has_answered, has_answered},
+		.mac = hop->answers.v ? xstrdup_opt(hop->mac) : NULL,
+		.replaces = has_answered ? NULL : xstrdup_opt(answered)};
+}
+
+/* The kernel drops the route of an advertised router some time after its silence began. The fault lasts until a router advertises
+ * itself again. */
+static bool has_expired(
+	const struct alloc_row *row, const struct next_hop *old, const struct next_hops *now)
+{
+	const struct ip_prefix address = ip_prefix_from(old->address);
+
+	LIST_FOR_EACH (const struct next_hop, hop, now)
+		if (hop->is_router.v && has_family_of(hop, old))
+			return false;
+	return old->is_router.v && old->answers.v && ip_prefix_is_v6(&address) &&
+	       ip_prefix_is_link_local(&address) && problem_find(row, PROBLEM_ROUTER_LOST) &&
+	       config_takes_advertisements(row->config) && !config_refuses_routes(row->config);
+}
+
+/* The silence of a link that cannot send says nothing about its routers. */
+static bool can_send(const struct link_findings *found)
+{
+	return found->is_up.v && found->has_carrier.v && !found->is_stp_blocked.v;
+}
+
+void routers_remember(struct alloc_row *row, const struct link_findings *found)
+{
+	struct row_routers now = {0};
+
+	if (!can_send(found))
+		return;
+	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops)
+		LIST_ADD(&now.hops, remembered(hop, hops_of(row), found));
+	LIST_FOR_EACH (const struct next_hop, old, hops_of(row))
+		if (now.hops.n < MAX_NEXT_HOPS && !found->is_bridged.v &&
+			has_expired(row, old, &found->next_hops))
+			LIST_ADD(&now.hops, remembered(old, hops_of(row), found));
+	if (row->routers) {
+		now.awaits_verdict = row->routers->awaits_verdict;
+		now.was_well = row->routers->was_well;
+		now.proxy_mac = take_ptr(row->routers->proxy_mac);
+		rec_fini(&rec_row_routers, row->routers);
+	}
+	free(take_ptr(row->routers));
+	if (now.hops.n == 0 && !now.proxy_mac)
+		return;
+	row->routers = xcalloc(1, sizeof(now));
+	*row->routers = now;
+}
+
+void routers_remember_proxy(struct alloc_row *row, const char *mac)
+{
+	if (!mac)
+		return;
+	if (!row->routers)
+		row->routers = xcalloc(1, sizeof(*row->routers));
+	str_replace(&row->routers->proxy_mac, mac);
+}
+
+bool routers_have_unknown(const struct alloc_row *row)
+{
+	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row))
+		if (!next_hop_must_answer(hop))
+			return true;
+	return false;
+}
+
+/* --- what other pods have heard ----------------------------------------------------------- */
+
+/* A network's router stays known when the network gets another VLAN, so that a mistyped VLAN is reported. */
+static struct known_router entry_of(const struct alloc_row *row, const struct next_hop *hop)
+{
+	const int64_t vlan =
+		learnt_of(row->config)->has_vlan_of_network.v ? 0 : row->config->vlan.v;
+
+	return (struct known_router){.pool = row->logical_pool,
+		.vlan = {vlan, vlan != 0},
+		.address = hop->address,
+		.replaces = hop->replaces};
+}
+
+static bool answers_now(const struct link_findings *found, const struct next_hop *hop)
+{
+	const struct next_hop *now = next_hop_find(&found->next_hops, hop->address);
+
+	return now && now->answers.v;
+}
+
+void routers_recall(struct alloc_row *row, const struct link_findings *found,
+	const struct known_routers *known)
+{
+	/* A change is undone only if the pod itself has lost a router, not for a new route to a host that is off. */
+	if (found->is_intercepted.v || routers_await_verdict(row))
+		return;
+	for (size_t i = 0; i < hops_of(row)->n; i++) {
+		struct next_hop *hop = &row->routers->hops.v[i];
+		const struct known_router like = entry_of(row, hop);
+		const struct known_router *entry =
+			next_hop_must_answer(hop) ? NULL : known_routers_find(known, &like);
+
+		if (entry && entry->replaces)
+			hop->replaces = xstrdup(entry->replaces);
+		else if (entry)
+			hop->answers = (struct rec_bool){true, true};
+	}
+}
+
+bool routers_make_known(const struct alloc_row *row, struct known_routers *known)
+{
+	bool has_changed = false;
+
+	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row)) {
+		const struct known_router entry = entry_of(row, hop);
+		const bool is_new_mistake = hop->replaces && row->routers->problem &&
+					    !known_routers_find(known, &entry);
+
+		if (hop->answers.v || is_new_mistake)
+			has_changed |= known_routers_set(known, &entry);
+	}
+	return has_changed;
+}
+
+bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findings *found)
+{
+	const struct next_hop *hop =
+		found->router ? next_hop_find(hops_of(row), found->router) : NULL;
+
+	return hop && next_hop_must_answer(hop);
+}
+
+/* --- the causes --------------------------------------------------------------------------- */
+
+/* For a router that the node reaches and the pod does not. */
+static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
+{
+	if (found->is_stp_blocked.v)
+		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
+	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
+		return NULL;
+	if (problem_find(row, PROBLEM_CONFLICT))
+		return xasprintf("the router %s does not answer the pod, because %s",
+			found->router, problem_text(row, PROBLEM_CONFLICT));
+	if (found->lacks_uplink.v)
+		return xstrdup(LACKS_UPLINK ": " ADVICE_UPLINK);
+	if (alloc_row_host_vlan(row))
+		return xasprintf(
+			"the router %s answers the node, but not the pod in VLAN %" PRId64
+			". Check the network's parent and vlan. " ADVICE_VLAN_BYPASS,
+			found->router, alloc_row_host_vlan(row));
+	return xasprintf(
+		"the router %s answers the node, but not the pod: %s. Otherwise check the network's parent and vlan",
+		found->router,
+		row->prepared->shares_mac.v ? ADVICE_ADDRESS_FILTER : ADVICE_MAC_FILTER);
+}
+
+static char *describe_loss(const struct alloc_row *row, const struct next_hop *hop,
+	const struct link_findings *found)
+{
+	const int64_t vlan =
+		row->config->vlan.v ? row->config->vlan.v : alloc_row_host_vlan(row);
+	const bool is_silent_for_node = str_equal(hop->address, found->router) &&
+					found->router_answers_node.set &&
+					!found->router_answers_node.v;
+
+	if (hop->replaces)
+		return xasprintf(
+			"the new %s %s does not answer, but the previous one, %s, did. Check the network's gateway and routes",
+			hop->is_router.v ? "router" : "gateway", hop->address, hop->replaces);
+	if (!hop->is_router.v)
+		return xasprintf(
+			"the gateway %s of one of the network's routes has stopped answering. Check that host",
+			hop->address);
+	if (vlan)
+		return xasprintf(
+			"the router %s has stopped answering; the pod is in VLAN %" PRId64
+			". Check the network's vlan and parent, the router, and that the node's switch port carries that VLAN",
+			hop->address, vlan);
+	return xasprintf("the router %s has stopped answering%s", hop->address,
+		is_silent_for_node
+			? " the pod and the node. Check the router, and the VLAN of the node's switch port"
+			: ". Check the router, the network's parent, and the VLAN and any address filter of the node's switch port");
+}
+
+/* --- the verdict -------------------------------------------------------------------------- */
+
+static const struct next_hop *find_lost_hop(
+	const struct alloc_row *row, const struct link_findings *found)
+{
+	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row))
+		if (can_send(found) && next_hop_must_answer(hop) && !answers_now(found, hop))
+			return hop;
+	return NULL;
+}
+
+static bool pod_may_be_the_cause(const struct link_findings *found)
+{
+	LIST_FOR_EACH (const struct difference, difference, &found->differences)
+		if (difference->part.v == PART_LINK)
+			return true;
+	return found->is_intercepted.v;
+}
+
+struct routers_verdict routers_judge(const struct alloc_row *row,
+	const struct link_findings *found, enum routers_care care, struct silence *silence)
+{
+	const bool is_judged = !pod_may_be_the_cause(found);
+	const struct next_hop *lost =
+		is_judged && care != ROUTERS_UNWATCHED ? find_lost_hop(row, found) : NULL;
+	const bool was_silent = problem_find(row, PROBLEM_ROUTER_SILENT) != NULL;
+	cleanup_free char *of_pod = is_judged ? describe_silence(row, found) : NULL;
+	bool is_confirmed;
+
+	silence->n_silent = lost ? silence->n_silent + 1 : 0;
+	silence->n_node_answers = lost && of_pod ? silence->n_node_answers + 1 : 0;
+	silence->n_mute =
+		routers_await_verdict(row) && !can_send(found) ? silence->n_mute + 1 : 0;
+	/* The change itself may have reset the adapter, as a new MTU does. */
+	if (silence->n_mute > 0 && silence->n_mute < SILENT_INSPECTIONS &&
+		!found->is_stp_blocked.v)
+		return (struct routers_verdict){
+			.kind = PROBLEM_ROUTER_LOST, .is_pending = true};
+	is_confirmed = silence->n_silent >= SILENT_INSPECTIONS || was_silent ||
+		       problem_find(row, PROBLEM_ROUTER_LOST);
+	/* A router that returns during an inspection also answers only the node, which asks last. So that must be seen twice. */
+	if (of_pod && (!lost || was_silent || care == ROUTERS_DIAGNOSED ||
+			      (is_confirmed && silence->n_node_answers > 1)))
+		return (struct routers_verdict){
+			.kind = PROBLEM_ROUTER_SILENT, .message = take_ptr(of_pod)};
+	return (struct routers_verdict){.kind = PROBLEM_ROUTER_LOST,
+		.message = lost && is_confirmed ? describe_loss(row, lost, found) : NULL,
+		.is_pending = lost && (!is_confirmed || of_pod)};
+}
+
+void routers_store_problem(struct alloc_row *row)
+{
+	const struct problem *problem = problem_find(row, PROBLEM_ROUTER_SILENT);
+
+	if (!row->routers)
+		return;
+	if (!problem)
+		problem = problem_find(row, PROBLEM_ROUTER_LOST);
+	if (row->routers->problem)
+		rec_fini(&rec_problem, row->routers->problem);
+	free(row->routers->problem);
+	row->routers->problem = problem ? xcalloc(1, sizeof(*problem)) : NULL;
+	if (problem)
+		rec_copy(&rec_problem, row->routers->problem, problem);
+}
+
+/* --- what a change has done --------------------------------------------------------------- */
+
+void routers_see_change(struct alloc_row *row)
+{
+	if (!row->routers || !row->change || row->state.v != STATE_ATTACHED)
+		return;
+	row->is_inspection_due = row->routers->awaits_verdict = (struct rec_bool){true, true};
+	if (!row->routers->problem)
+		row->routers->was_well = (struct rec_bool){true, true};
+}
+
+/* A verdict says nothing about a change that the link has not got yet. */
+void routers_end_change(struct alloc_row *row)
+{
+	if (!row->routers || (row->change && !problem_find(row, PROBLEM_OUTDATED)))
+		return;
+	row->routers->awaits_verdict = (struct rec_bool){0};
+	if (!row->routers->problem)
+		row->routers->was_well = (struct rec_bool){0};
+}
+
+bool routers_await_verdict(const struct alloc_row *row)
+{
+	return row->routers && row->routers->awaits_verdict.v;
+}
+
+const struct problem *routers_problem_of_change(const struct alloc_row *row)
+{
+	return row->state.v == STATE_ATTACHED && row->routers && row->routers->was_well.v
+		       ? row->routers->problem
+		       : NULL;
+}

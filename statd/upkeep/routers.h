@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#pragma once
+
+/*
+ * Judges the silence of a link's routers and gateways. A host that has answered and is silent now is a fault, and so is a
+ * silent one that has replaced such a host. One that has never answered is no fault, unless it answers the node.
+ *
+ * Pure functions of records.
+ */
+
+#include "common/wire/api_diagnosis.h"
+#include "statd/addresses/known_routers.h"
+
+/* So many inspections in a row must find the silence. Together they outlast a failover by VRRP, or by HSRP (10 s). */
+#define SILENT_INSPECTIONS 4
+
+/* What an inspection and its repetitions have found so far. */
+struct silence {
+	unsigned n_silent;       /* in a row, at which a host that must answer was silent */
+	unsigned n_node_answers; /* of those, in a row, at which the router answered the node */
+	unsigned n_mute;         /* in a row after a change, at which the link could not send */
+};
+
+struct routers_verdict {
+	enum problem_kind kind; /* of the message */
+	char *message;          /* which the caller frees; NULL: there is no problem */
+	bool is_pending;        /* a silence is not confirmed yet */
+};
+
+/* Makes the hops of the row's copy those of the findings, and keeps what it knows of each. */
+void routers_remember(struct alloc_row *row, const struct link_findings *found);
+/* The node forgets an ARP proxy after ten minutes, but the watch keeps meeting it. mac may be NULL. */
+void routers_remember_proxy(struct alloc_row *row, const char *mac);
+/* Whether the row has a hop that has never answered, and has replaced none that had. */
+bool routers_have_unknown(const struct alloc_row *row);
+
+/* Gives the row's hops that have never answered it what the node knows of them. */
+void routers_recall(struct alloc_row *row, const struct link_findings *found,
+	const struct known_routers *known);
+/* Adds what the row knows of its hops to the node's list, and returns whether that has changed. */
+bool routers_make_known(const struct alloc_row *row, struct known_routers *known);
+/* Whether the link's router, or the one that it replaces, has answered on this network. */
+bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findings *found);
+
+enum routers_care {
+	ROUTERS_UNWATCHED, /* only a router that answers the node is reported */
+	ROUTERS_WATCHED,
+	ROUTERS_DIAGNOSED, /* watched, and a router that answers the node is reported at once */
+};
+/* Call this after routers_remember(). */
+struct routers_verdict routers_judge(const struct alloc_row *row,
+	const struct link_findings *found, enum routers_care care, struct silence *silence);
+/* Copies the row's problem of a silent router to where its record has it. */
+void routers_store_problem(struct alloc_row *row);
+
+/* Call this when the row's copy gets a change, before that is in the kernel. Its record then lets a new statd find out
+ * what the change has done. */
+void routers_see_change(struct alloc_row *row);
+/* Call this after routers_store_problem() for a verdict that is not pending. */
+void routers_end_change(struct alloc_row *row);
+bool routers_await_verdict(const struct alloc_row *row);
+/* The row's problem of a silent router if that began with a change, or NULL. */
+const struct problem *routers_problem_of_change(const struct alloc_row *row);

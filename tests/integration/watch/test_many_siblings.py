@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The kernel copies a macvlan's broadcast to all its siblings, so the watch sends few of them."""
+
+import pytest
+
+from procs import BUILD, children_of, wait_for
+from watched_node import LINK, mac_of
+from wire_tap import Tap
+from world import configure
+
+pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
+
+PODS = 30  # from 26 on, the parent sends every second probe
+ROUNDS = 6
+
+
+def forget_routers(node, uses):
+    """As the kernel does in an idle pod. During a look that would erase the router's answer, and
+    the inspection that follows broadcasts."""
+    with node.statd.paused():
+        wait_for(lambda: not children_of(node.daemons["netnsd"].pid), 10, "the end of the looks")
+        for use in uses:
+            use.pod.ip("neighbor flush dev net1 nud reachable nud stale")
+
+
+def test_siblings_get_few_probes_and_rivals_are_found(node):
+    lan = node.add_lan("many", count=PODS)
+    lan.claims = [(f"many-{n}", None) for n in range(PODS)]
+    node.start(0.5)
+    uses = node.run_pods(*[lan] * PODS)
+    node.wait_rounds(2)
+
+    with Tap(uses[0].pod, "net1") as sibling, Tap(lan.host, LINK) as host:
+        for _ in range(ROUNDS):
+            forget_routers(node, uses[1:])
+            node.wait_rounds(1)
+            sibling.probes(), host.probes()  # empties their buffers
+        assert host.probes() >= (ROUNDS - 1) * PODS
+        assert sibling.probes() < 0.7 * host.probes()
+    assert node.problems() == {}
+
+    configure(lan.host, f"address add {uses[1].addresses[0]}/24 dev {LINK}")
+    configure(uses[0].pod, f"address add {uses[2].addresses[0]}/24 dev net1")
+    node.wait_problems({f"many-{n}": ["address-conflict"] for n in (1, 2)})
+    shown = node.statctl("allocations", "-o", "json")
+    assert mac_of(lan.host, LINK) in shown and mac_of(uses[0].pod) in shown
+
+
+@pytest.mark.second_tier("the watch")
+def test_more_pods_than_the_manager_has_sockets_for(node):
+    """A manager keeps a socket in up to 512 pods, which must leave descriptors for more."""
+    count = 530
+    lan = node.add_lan(
+        "large", count=count, subnet="10.101.0.0/16", range="10.101.1.1-10.101.3.250"
+    )
+    lan.claims = [(f"large-{n}", None) for n in range(count)]
+    node.start(None if "asan" in BUILD.name else 10)  # a sanitized netnsd forks ten times slower
+    uses = [node.run_pod(lan) for _ in range(count)]
+    assert len({use.addresses[0] for use in uses}) == count
+
+
+@pytest.mark.second_tier("many pods at once")
+def test_new_pods_cause_no_update_of_the_others(node):
+    """From about 70 pods on, the node's addresses need several messages, and the next pod's
+    eth0 can interrupt their listing."""
+    count, attached = 150, "device attached device=large-0 "
+    lan = node.add_lan("large", count=count, subnet="10.101.0.0/16", range="10.101.1.1-250")
+    lan.claims = [(f"large-{n}", None) for n in range(count)]
+    node.start(None)
+    node.run_pod(lan)
+    at_start = node.daemons["dmgr-macvlan"].log.count(attached)
+    for _ in range(count - 1):
+        node.run_pod(lan)
+    assert node.daemons["dmgr-macvlan"].log.count(attached) == at_start > 0

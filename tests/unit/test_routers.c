@@ -1,0 +1,231 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When the silence of a router or gateway is a fault. */
+#include "statd/upkeep/routers.h"
+
+#include "tests/unit/records.h"
+#include "tests/unit/unit.h"
+
+#define HOP(address, is_router, answers)                                                       \
+	"{'address': '" address "', 'router': " #is_router ", 'answers': " #answers "}"
+#define LINK(hops, more) "{'up': true, 'carrier': true, 'nextHops': [" hops "]" more "}"
+
+#define ANSWERS  LINK(HOP("10.0.0.1", true, true), "")
+#define SILENT   LINK(HOP("10.0.0.1", true, false), "")
+#define MISTYPED LINK(HOP("10.0.0.254", true, false), "")
+#define ONLY_NODE                                                                              \
+	LINK(HOP("10.0.0.1", true, false),                                                     \
+		", 'router': '10.0.0.1', 'routerAnswers': false, 'routerAnswersNode': true")
+#define WITH(hop)   LINK(HOP("10.0.0.1", true, true) ", " hop, "")
+#define NO_CARRIER  "{'up': true, 'carrier': false}"
+#define BRIDGED     "{'up': true, 'carrier': true, 'bridged': true}"
+#define INTERCEPTED LINK(HOP("10.0.0.1", true, false), ", 'intercepted': true")
+#define NEW_POD     "a new pod"
+#define RESTART     "a restart of statd"
+#define CHANGE      "a change"
+#define FOUR(step)  step, step, step, step
+
+/* verdicts has a letter for each inspection: . nothing, ? not confirmed yet, L router-lost, S router-silent,
+ * C one of these two that began with a change */
+static const struct story {
+	const char *name, *steps[14], *verdicts, *last_message;
+	bool is_unwatched;
+} stories[] = {
+	{.name = "never answered", .steps = {FOUR(SILENT), SILENT}, .verdicts = "....."},
+	{.name = "dies and returns",
+		.steps = {ANSWERS, FOUR(SILENT), SILENT, ANSWERS},
+		.verdicts = ".???LL."},
+	{.name = "short gaps",
+		.steps = {ANSWERS, SILENT, SILENT, SILENT, ANSWERS, SILENT, SILENT, ANSWERS},
+		.verdicts = ".???.??."},
+	{.name = "without the watch",
+		.steps = {ANSWERS, FOUR(SILENT), ONLY_NODE},
+		.verdicts = ".....S",
+		.is_unwatched = true},
+	{.name = "answers only the node from the start", .steps = {ONLY_NODE}, .verdicts = "S"},
+	{.name = "answers only the node later",
+		.steps = {ANSWERS, FOUR(ONLY_NODE)},
+		.verdicts = ".???S",
+		.last_message = "answers the node, but not the pod"},
+	{.name = "returns during an inspection",
+		.steps = {ANSWERS, FOUR(SILENT), ONLY_NODE, ANSWERS},
+		.verdicts = ".???LL."},
+	{.name = "mistyped",
+		.steps = {ANSWERS, FOUR(MISTYPED)},
+		.verdicts = ".???L",
+		.last_message =
+			"new router 10.0.0.254 does not answer, but the previous one, 10.0.0.1, did"},
+	{.name = "taken back while the router is dead",
+		.steps = {ANSWERS, FOUR(MISTYPED), SILENT},
+		.verdicts = ".???LL",
+		.last_message = "the router 10.0.0.1 has stopped answering"},
+	{.name = "one silent router for another",
+		.steps = {SILENT, FOUR(MISTYPED)},
+		.verdicts = "....."},
+	{.name = "mistyped, and a route keeps the old one",
+		.steps = {ANSWERS, FOUR(LINK(HOP("10.0.0.254", true, false) ", " HOP(
+						     "10.0.0.1", false, true),
+					   ""))},
+		.verdicts = ".???L"},
+	{.name = "a new route to a host that is not there yet",
+		.steps = {ANSWERS, FOUR(WITH(HOP("10.0.0.7", false, false)))},
+		.verdicts = "....."},
+	{.name = "mistyped next hop",
+		.steps = {WITH(HOP("10.0.0.7", false, true)),
+			FOUR(WITH(HOP("10.0.0.8", false, false)))},
+		.verdicts = ".???L",
+		.last_message = "new gateway 10.0.0.8"},
+	{.name = "a silent router of the other family",
+		.steps = {ANSWERS, FOUR(LINK(HOP("fd00::1", true, false), ""))},
+		.verdicts = "....."},
+	{.name = "the gateway is removed",
+		.steps = {ANSWERS, FOUR(SILENT), LINK("", "")},
+		.verdicts = ".???L."},
+	{.name = "remembered without a carrier",
+		.steps = {ANSWERS, NO_CARRIER, FOUR(SILENT)},
+		.verdicts = "..???L"},
+	{.name = "handed to a guest", .steps = {ANSWERS, FOUR(BRIDGED)}, .verdicts = "....."},
+	{.name = "taken by a program",
+		.steps = {ANSWERS, FOUR(INTERCEPTED)},
+		.verdicts = "....."},
+	{.name = "a new pod on a dead network",
+		.steps = {ANSWERS, FOUR(SILENT), NEW_POD, FOUR(SILENT)},
+		.verdicts = ".???L???L"},
+	{.name = "dies between two pods",
+		.steps = {ANSWERS, NEW_POD, FOUR(SILENT)},
+		.verdicts = ".???L"},
+	{.name = "a new pod with a router that no pod has heard",
+		.steps = {ANSWERS, NEW_POD, FOUR(MISTYPED)},
+		.verdicts = "....."},
+	{.name = "a new pod with a mistyped router",
+		.steps = {ANSWERS, FOUR(MISTYPED), NEW_POD, FOUR(MISTYPED)},
+		.verdicts = ".???L???L",
+		.last_message = "but the previous one, 10.0.0.1, did"},
+	{.name = "a new route to a host that has answered an earlier pod",
+		.steps = {WITH(HOP("10.0.0.7", false, true)), NEW_POD, ANSWERS, CHANGE,
+			WITH(HOP("10.0.0.7", false, false)),
+			FOUR(WITH(HOP("10.0.0.7", false, false)))},
+		.verdicts = "...???L"},
+	{.name = "a restart",
+		.steps = {ANSWERS, FOUR(SILENT), RESTART, SILENT},
+		.verdicts = ".???LL"},
+	{.name = "cut off by a change, which is taken back",
+		.steps = {ANSWERS, CHANGE, FOUR(MISTYPED), CHANGE, ANSWERS, FOUR(SILENT)},
+		.verdicts = ".???C.???L"},
+	{.name = "the return does not cure it",
+		.steps = {ANSWERS, CHANGE, FOUR(MISTYPED), CHANGE, RESTART, SILENT},
+		.verdicts = ".???CC"},
+	{.name = "cut off by a change that resets the adapter",
+		.steps = {ANSWERS, CHANGE, NO_CARRIER, FOUR(MISTYPED)},
+		.verdicts = ".????C"},
+	{.name = "a change while the cable is out",
+		.steps = {ANSWERS, CHANGE, FOUR(NO_CARRIER), FOUR(SILENT)},
+		.verdicts = ".???.???L"},
+	{.name = "cut off before a change",
+		.steps = {ANSWERS, FOUR(SILENT), CHANGE, MISTYPED},
+		.verdicts = ".???LL"},
+	{.name = "dies after a harmless change",
+		.steps = {ANSWERS, CHANGE, ANSWERS, FOUR(SILENT)},
+		.verdicts = "..???L"},
+};
+
+static struct alloc_row new_row(void)
+{
+	return (struct alloc_row){.state = {STATE_ATTACHED, true},
+		.logical_pool = xstrdup("lan"),
+		.config = xcalloc(1, sizeof(struct device_config)),
+		.prepared = xcalloc(1, sizeof(struct device))};
+}
+
+static char inspect(struct alloc_row *row, const char *findings, enum routers_care care,
+	struct silence *silence, struct known_routers *known)
+{
+	struct link_findings found = {0};
+	struct routers_verdict verdict;
+	char letter;
+
+	rec_of(&rec_link_findings, findings, &found);
+	routers_remember(row, &found);
+	routers_recall(row, &found, known);
+	verdict = routers_judge(row, &found, care, silence);
+	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
+	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
+	(void)problem_set(row, verdict.kind, verdict.message);
+	routers_store_problem(row);
+	(void)routers_make_known(row, known);
+	if (!verdict.is_pending)
+		routers_end_change(row);
+	if (routers_problem_of_change(row))
+		letter = 'C';
+	else if (verdict.message)
+		letter = verdict.kind == PROBLEM_ROUTER_LOST ? 'L' : 'S';
+	else
+		letter = verdict.is_pending ? '?' : '.';
+	free(verdict.message);
+	rec_fini(&rec_link_findings, &found);
+	return letter;
+}
+
+START_TEST(test_story)
+{
+	const struct story *story = &stories[_i];
+	char verdicts[ARRAY_SIZE(story->steps) + 1] = "";
+	struct alloc_row row = new_row();
+	struct silence silence = {0};
+	struct known_routers known = {0};
+
+	for (const char *const *step = story->steps; *step; step++) {
+		if (**step == '{') {
+			verdicts[strlen(verdicts)] = inspect(&row, *step,
+				story->is_unwatched ? ROUTERS_UNWATCHED : ROUTERS_WATCHED,
+				&silence, &known);
+			continue;
+		}
+		silence = (struct silence){0};
+		if (str_equal(*step, NEW_POD)) {
+			rec_fini(&rec_alloc_row, &row);
+			row = new_row();
+		} else if (str_equal(*step, CHANGE)) {
+			row.change = &(struct link_change){0};
+			routers_see_change(&row);
+			row.change = NULL;
+			ck_assert(routers_await_verdict(&row));
+		} else {
+			known_routers_fini(&known);
+			(void)problem_set(&row, PROBLEM_ROUTER_LOST, NULL);
+			problems_load(&row);
+		}
+	}
+	ck_assert_msg(str_equal(verdicts, story->verdicts), "%s: %s", story->name, verdicts);
+	if (story->last_message)
+		ck_assert_ptr_nonnull(strstr(row.problems.v[0].message, story->last_message));
+	rec_fini(&rec_alloc_row, &row);
+	known_routers_fini(&known);
+}
+END_TEST
+
+START_TEST(test_one_pool_cannot_fill_the_list)
+{
+	cleanup_known_routers struct known_routers known = {0};
+	char tenant[] = "tenant", lan[] = "lan", address[] = "10.0.0.1";
+	struct known_router entry = {.pool = tenant, .address = address};
+
+	for (int64_t vlan = 1; vlan <= MAX_KNOWN_ROUTERS; vlan++) {
+		entry.vlan = (struct rec_int){vlan, true};
+		ck_assert(known_routers_set(&known, &entry) == (vlan <= MAX_POOL_ROUTERS));
+	}
+	entry.pool = lan;
+	ck_assert(known_routers_set(&known, &entry) && !known_routers_set(&known, &entry));
+	ck_assert_uint_eq(known.entries.n, MAX_POOL_ROUTERS + 1);
+}
+END_TEST
+
+int main(void)
+{
+	Suite *suite = suite_create("routers");
+	TCase *tcase = tcase_create("routers");
+
+	tcase_add_loop_test(tcase, test_story, 0, ARRAY_SIZE(stories));
+	tcase_add_test(tcase, test_one_pool_cannot_fill_the_list);
+	suite_add_tcase(suite, tcase);
+	return unit_run(suite);
+}
