@@ -29,7 +29,7 @@ from lan_node import (
 from node_builder import Use
 from procs import wait_for
 from queue_node import NIC, QUEUES, QueueNode, add_veth
-from releases import since
+from releases import released, since
 from vpn import connection_to, listen, start_vpn, talk
 from world import HOST, LAN_SUBNETS, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
@@ -436,7 +436,7 @@ def test_connections_beside_a_vpn_keep_their_ways(procs, rundir, world, old, new
     with pod_named(node, "vpn") as use, contextlib.ExitStack() as stack:
         use.pod.run("sysctl", "-w", "net.ipv4.conf.all.rp_filter=2")
         sides = [world.peer, start_vpn(world, use.pod)]
-        if not (old.source / "netnsd/tables/answer_marks.c").exists():
+        if old is released("0.5.0"):
             sides.pop()  # 0.5.0 cannot answer from this address through the tunnel
         listener = stack.enter_context(listen(use.pod, 0, 80))
         connections = [stack.enter_context(connection_to(listener, side)) for side in sides]
