@@ -24,7 +24,7 @@ from children_measures import IFLA_NET_NS_PID, PARENT, ip
 from claims_measures import ApiClaim
 from cluster_measures import Running, make_claims, source_of
 from lan_measures import HOST, OUTSIDE, calls_of_a_start, node_on_lan
-from node import Node, Sample, cpu_of, family, journaled, kind_of_link
+from node import Node, Sample, cpu_of_all, journaled, kind_of_link
 from options_measures import link, number
 from report import median
 from sysfs_tree import SysfsTree
@@ -139,10 +139,6 @@ def lives(times, nodes, count):
             node.end_netns(pods[build])
         any_node.end_netns(other)
     ip(f"link delete {BARE_LINK}")
-
-
-def cpu_of_all(node):
-    return sum(cpu_of(each.name) for pid in node.pids().values() for each in family(pid))
 
 
 def lives_in_a_row(times, nodes, count):

@@ -34,7 +34,9 @@ def traced(node):
     words = ["-f", "-ttt", "-yy", "-s0", "-o", path, *(f"-p{pid}" for pid in pids)]
     strace = node.procs.start(shutil.which("strace"), *words, name="strace")
     for pid in pids:
-        strace.wait_log(f"Process {pid} attached")
+        if strace.wait_log(rf"Process {pid} attached|(PTRACE_SEIZE, {pid}\))")[1]:
+            # A child may end after the listing, as dmgr-sriov's does just after the start.
+            assert procs.state_of(pid) in "XZ", f"strace cannot attach to the living process {pid}"
     yield calls
     strace.expected = True
     strace.signal(signal.SIGINT)

@@ -300,6 +300,18 @@ def family(pid):
     return [proc, *(pathlib.Path(f"/proc/{child}") for child in children.split())]
 
 
+def cpu_of_all(node):
+    """Nanoseconds of a node's daemons and of their living children."""
+    spent = 0
+    for pid in node.pids().values():
+        daemon, *children = family(pid)
+        spent += cpu_of(daemon.name)
+        for child in children:
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has just ended
+                spent += cpu_of(child.name)
+    return spent
+
+
 class Sample:
     """The kernel's figures of one daemon; pss, private, anonymous and switches with its children's. Sizes are KiB."""
 

@@ -13,7 +13,7 @@ import releases
 from claims_measures import Bench
 from cluster_measures import Running, source_of
 from measures import at_any_moment, settle
-from node import Node, Sample, cpu_of, family, journaled
+from node import Node, Sample, cpu_of_all, journaled
 from report import median
 from sysfs_tree import SysfsTree
 
@@ -74,7 +74,7 @@ def restart(node, pods):
     descriptors = f"/proc/{node.daemons['statd'].pid}/fd"
     procs.wait_for(lambda: len(os.listdir(descriptors)) > len(pods), 60, "all namespaces")
     settle(node, 0.2)
-    spent = sum(cpu_of(each.name) for pid in node.pids().values() for each in family(pid))
+    spent = cpu_of_all(node)
     runtime.stop()
     return spent
 
