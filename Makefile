@@ -92,19 +92,23 @@ ifeq ($(filter 0 1,$(WERROR)),)
 $(error WERROR is 0 or 1, not "$(WERROR)")
 endif
 
+# C23, by the name that the compilers of Debian 12 know as well: docs/building.md.
+STANDARD := -std=c2x
+
 WARN := -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
 	-Wold-style-definition -Wundef -Wvla -Wwrite-strings -Wpointer-arith -Wcast-align -Wcast-qual \
 	-Wformat=2 -Wconversion -Wsign-conversion -Wimplicit-fallthrough -Wswitch-enum \
 	-Wdouble-promotion -Wnull-dereference -Wredundant-decls $(if $(filter 1,$(WERROR)),-Werror)
 WARN_GCC := -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Walloc-zero -Wformat-signedness \
-	-Wtrampolines -Wbidi-chars=any -Wstack-usage=65536
+	-Wtrampolines -Wbidi-chars=any -Wstack-usage=65536 -Wflex-array-member-not-at-end -Winvalid-utf8 -Wkeyword-macro
 
 HARDEN := -fstack-protector-strong -fstack-clash-protection -fPIE
 HARDEN_LD := -pie -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code
 # The first is for amd64, the second its counterpart for arm64. -fstrict-flex-arrays=3 would take the arrays [0] of older kernel
-# headers, such as rule_locs, for empty.
+# headers, such as rule_locs, for empty. From GCC 15 on, {0} clears only the first member of a union, and no padding, without
+# -fzero-init-padding-bits.
 HARDEN_PROBED := -fcf-protection=full -mbranch-protection=standard -ftrivial-auto-var-init=zero \
-	-fzero-call-used-regs=used-gpr -fstrict-flex-arrays=2
+	-fzero-call-used-regs=used-gpr -fstrict-flex-arrays=2 -fzero-init-padding-bits=all
 
 # Each page of a program costs memory in each process: drop unused code, pack relocations, and keep stack unwinding
 # data in the debug information only.
@@ -120,8 +124,8 @@ LDFLAGS_asan := -fsanitize=address,undefined
 LDFLAGS_cov := --coverage
 LDFLAGS_fuzz := -fsanitize=address,undefined
 
-# Probe the compiler once and save the result. Goals that run before a compiler is installed skip it.
-PROBE := build/probe-$(subst $() ,_,$(notdir $(CC))).mk
+# Probe each version of a compiler once and save the result. Goals that run before a compiler is installed skip it.
+PROBE := build/probe-$(subst $() ,_,$(notdir $(CC)))-$(shell $(CC) -dumpversion 2>/dev/null).mk
 NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects mutants deps test-deps test check check-all check-part check-lane check-lanes check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
 ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
 ifneq ($(ARCH),$(NATIVE))
@@ -146,7 +150,7 @@ PB_LIBS := $(or $(PB_ARCHIVE),-lprotobuf-nanopb)
 
 override CPPFLAGS += $(TARGET_FLAGS) -D_GNU_SOURCE -DNETCLAIM_VERSION='"$(VERSION)"' -I. -I$(O) $(PC_CFLAGS) $(PB_CFLAGS)
 CFLAGS ?= -g
-ALL_CFLAGS = -std=c11 $(CFLAGS) -fno-common -fno-omit-frame-pointer \
+ALL_CFLAGS = $(STANDARD) $(CFLAGS) -fno-common -fno-omit-frame-pointer \
 	-ffile-prefix-map=$(CURDIR)=. $(WARN) $(PROBED_WARN) $(HARDEN) $(PROBED_HARDEN) \
 	$(CFLAGS_$(BUILD))
 ALL_LDFLAGS = $(TARGET_FLAGS) $(LDFLAGS) $(HARDEN_LD) -Wl,--as-needed $(LDFLAGS_$(BUILD))
@@ -277,13 +281,13 @@ endif
 # generated code, without WARN
 $(O)/proto/%.pb.o: $(O)/proto/%.pb.c
 	$(call say,CC)
-	$(Q)$(CC) $(CPPFLAGS) -std=c11 $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
+	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
 
 $(O)/nanopb.a: $(addprefix $(O)/nanopb/pb_,common.o decode.o encode.o)
 $(O)/nanopb/%.o: $(NANOPB)/%.c
 	@mkdir -p $(@D)
 	$(call say,CC)
-	$(Q)$(CC) $(CPPFLAGS) -std=c11 $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
+	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
 
 # A library without PB_ENABLE_MALLOC links, and then fails to decode any text, with this message.
 $(O)/proto/%.pb.c $(O)/proto/%.pb.h: proto/%.proto proto/%.options

@@ -101,7 +101,7 @@ $(BENCH): $(COMMON)
 		$(LIBS_everything)
 
 # The commands of the linters. tests/lint.py keeps a file's result while they stay the same.
-TIDY = clang-tidy --quiet $< -- $(CPPFLAGS) -std=c11
+TIDY = clang-tidy --quiet $< -- $(CPPFLAGS) $(STANDARD)
 SYNTAX = $(CC) $(CPPFLAGS) $(ALL_CFLAGS) -Werror -fsyntax-only
 print-TIDY print-SYNTAX: print-%:
 	@:$(info $($*))

@@ -7,7 +7,7 @@
 
 #define LINE_HEIGHT 22
 #define INDENT	    24 /* of each level */
-#define CHAR_WIDTH  8  /* of a monospaced font of 13 pixels, rounded up */
+#define GLYPH_WIDTH 8  /* of a monospaced font of 13 pixels, rounded up */
 #define MARGIN	    12
 
 static void put_escaped(struct buf *out, const char *text)
@@ -44,12 +44,12 @@ void svg_line(struct svg *svg, int level, unsigned on, enum svg_mark mark, const
 	if (mark != SVG_NO_MARK) {
 		buf_printf(&svg->body, "<circle class=\"%s\" cx=\"%d\" cy=\"%d\" r=\"5\"/>\n",
 			mark == SVG_FREE ? "free" : mark == SVG_TAKEN ? "taken" : "unoffered", x + 5, middle);
-		x += CHAR_WIDTH * 2;
+		x += GLYPH_WIDTH * 2;
 	}
 	buf_printf(&svg->body, "<text x=\"%d\" y=\"%d\">", x, middle + 4);
 	put_escaped(&svg->body, text);
 	buf_puts(&svg->body, "</text>\n");
-	svg->width = MAX(svg->width, (size_t)x / CHAR_WIDTH + strlen(text));
+	svg->width = MAX(svg->width, (size_t)x / GLYPH_WIDTH + strlen(text));
 }
 
 void svg_print(struct svg *svg)
@@ -63,7 +63,7 @@ void svg_print(struct svg *svg)
 	       ".taken { fill: #2b6cb0 }\n"
 	       ".unoffered { fill: #999 }\n"
 	       "</style>\n%s</svg>\n",
-		svg->width * CHAR_WIDTH + 2 * MARGIN, svg->n_lines * LINE_HEIGHT + 2 * MARGIN,
+		svg->width * GLYPH_WIDTH + 2 * MARGIN, svg->n_lines * LINE_HEIGHT + 2 * MARGIN,
 		svg->body.len ? svg->body.data : "");
 	buf_fini(&svg->body);
 }

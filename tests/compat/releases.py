@@ -90,6 +90,8 @@ def build(version, source):
     # that may have started this.
     goals = ["BUILD=release", "WARN=", "all", f"build/release/{STAND_IN}"]
     environment = {"PATH": os.environ["PATH"], "CFLAGS": "-g0"}
+    if int(output_of("gcc", "-dumpversion").partition(".")[0]) >= 15:  # the Makefile says why
+        environment["CFLAGS"] += " -fzero-init-padding-bits=all"
     output_of("make", f"-j{os.cpu_count()}", *goals, cwd=source, env=environment)
 
 
