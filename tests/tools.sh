@@ -14,7 +14,7 @@ set -euo pipefail
 . "$(dirname "$(realpath "$0")")/debian.sh"
 
 # helm3 is the oldest version that the manual supports
-declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.26 [promtool]=$codename [docker-registry]=$codename
+declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.27 [promtool]=$codename [docker-registry]=$codename
 	[prometheus]=$codename [docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1)
 tools=$cache/tools
 PATH=$tools/bin:$PATH:/usr/local/go/bin

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 module netclaim/tests/cluster/dns
 
-go 1.26.8
+go 1.27.0
 
 require github.com/coredns/coredns v1.15.0
 
