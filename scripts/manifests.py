@@ -17,7 +17,7 @@ import textwrap
 from collections.abc import Iterator
 from typing import Any
 
-import yaml  # type: ignore
+import yaml
 
 import chart_schema
 import join_plugin

@@ -135,7 +135,7 @@ test:
 	scripts/packages.sh integration
 	tests/tools.sh promtool
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=$(WERROR) all units benches
-	tests/run test $(TEST_OPTIONS)
+	tests/python tests/run test $(TEST_OPTIONS)
 
 # check shows the results of test before it installs and builds the rest. tests/run makes the build with sanitizers.
 check: TEST_OPTIONS := --before-check
@@ -152,7 +152,7 @@ check check-all check-part check-lane check-feature:
 	+$(MAKE) --no-print-directory $(or $(DEPS_$@),test-all-deps)
 	@tests/run --dry-run $(RUN_$@)
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
-	tests/run $(RUN_$@)
+	tests/python tests/run $(RUN_$@)
 
 check-lanes:
 	tests/run --join-lanes
@@ -162,7 +162,7 @@ check-list:
 
 quick: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release WERROR=1 all units benches
-	tests/run quick --base $(BASE)
+	tests/python tests/run quick --base $(BASE)
 
 unit-deps:
 	scripts/packages.sh unit
@@ -171,14 +171,14 @@ unit: unit-deps
 integration vmtest clustertest localtest e2e e2e-short: test-deps
 unit integration vmtest clustertest localtest e2e e2e-short:
 	+$(MAKE) --no-print-directory -j$(JOBS) all units
-	NETCLAIM_BUILD=$(O) tests/run $(patsubst %test,%,$@)
+	NETCLAIM_BUILD=$(O) tests/python tests/run $(patsubst %test,%,$@)
 
 matrix: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all units
-	NETCLAIM_BUILD=$(O) tests/matrix $(MATRIX_ARGS)
+	NETCLAIM_BUILD=$(O) tests/python tests/matrix $(MATRIX_ARGS)
 
 lint: test-deps
-	tests/run lint
+	tests/python tests/run lint
 
 fuzz: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=fuzz CC=clang fuzzers
@@ -194,12 +194,12 @@ modelwalk: test-deps
 
 modelwalk-defects: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release all build/release/tests/bench/dmgr-standin
-	/usr/bin/python3 tests/model/defects.py
+	tests/python tests/model/defects.py
 
 mutants: test-deps
 	tests/tools.sh universalmutator
 	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=release units
-	/usr/bin/python3 -B tests/model/mutants.py $(MUTANTS_ARGS)
+	tests/python -B tests/model/mutants.py $(MUTANTS_ARGS)
 
 attackwalk: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all $(ATTEMPTS)
@@ -207,7 +207,7 @@ attackwalk: test-deps
 
 bench: test-deps
 	+$(MAKE) --no-print-directory -j$(JOBS) all benches
-	NETCLAIM_BUILD=$(O) tests/bench/bench.py $(BENCH_ARGS)
+	NETCLAIM_BUILD=$(O) tests/python tests/bench/bench.py $(BENCH_ARGS)
 
 .PHONY: attackwalk bench benches check check-all check-feature check-lane check-lanes check-list check-part clustertest \
 	crashwalk e2e e2e-short fuzz fuzzers integration lint localtest matrix modelwalk modelwalk-defects mutants \

@@ -11,6 +11,7 @@ import pathlib
 import re
 import shutil
 import subprocess
+import sys
 
 from lib import tools
 
@@ -245,7 +246,7 @@ def mypy(files):
     """Not for tests. Older files that a new one imports are read, and their problems are not reported."""
     names = [path for path in python_files(new_files(files)) if not path.is_relative_to(ROOT / "tests")]
     return [problem for name in names for problem in output_of_failed(  # each alone: scripts may have the same name
-        "/usr/bin/python3", "-m", "mypy", "--strict", "--follow-imports=silent", "--ignore-missing-imports",
+        sys.executable, "-m", "mypy", "--strict", "--python-version=3.11", "--follow-imports=silent", "--disable-error-code=import",
         "--cache-dir=build/mypy", name)]
 
 

@@ -20,6 +20,7 @@ import platform
 import re
 import struct
 import subprocess
+import sys
 
 import lint
 import suites
@@ -67,7 +68,7 @@ def machine():
     inputs = {f"the package {line.split()[0]}": line for line in listed}
     inputs |= {str(path): path.read_text() for path in tools.cache().glob("vm/version")}
     inputs |= {str(path): path.read_text() for path in tools.cache().glob("vm/*/version")}
-    return inputs | {"the kernel": platform.release() + platform.version()}
+    return inputs | {"the kernel": platform.release() + platform.version(), "Python": sys.version}
 
 
 def commit():

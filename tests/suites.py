@@ -43,7 +43,8 @@ PROCESSORS = os.cpu_count()
 WORKERS = 2 * PROCESSORS
 CONTROL_PLANES = 2  # of the cluster suite, each for a process of pytest
 
-PYTEST = ["/usr/bin/python3", "-m", "pytest"]
+PYTEST = [sys.executable, "-m", "pytest"]
+DEBIAN_PYTEST = ["/usr/bin/python3", *PYTEST[1:]]  # the arm64 VM has only Debian's packages
 MAKE = ["make", "--no-print-directory", f"-j{PROCESSORS}", "WERROR=1"]
 
 BUILD_SECONDS = 1200
@@ -346,9 +347,9 @@ def read_junit(suite, path):
     return list(outcomes.values())
 
 
-def pytest_command(junit, *arguments):
+def pytest_command(junit, *arguments, pytest=PYTEST):
     return [
-        *PYTEST,
+        *pytest,
         "-v",
         "--tb=short",
         "--color=no",
@@ -391,7 +392,7 @@ def integration(suite, build, directories=DIRECTORIES, nodes=(), select=(), work
     return pytest_results(suite, junit, status)
 
 
-def write_vm_script(path, build, selection, defaults):
+def write_vm_script(path, build, selection, defaults, pytest):
     """A script for the VM that runs this selection of pytest's, and leaves junit.xml in the VM's
     job directory."""
     environment = " ".join(f"{name}='{value}'" for name, value in ENVIRONMENT.items())
@@ -400,7 +401,7 @@ def write_vm_script(path, build, selection, defaults):
         for name, default in (VM_VARIABLES | defaults).items()
         if (value := os.environ.get(name, default))
     )
-    argv = pytest_command("/mnt/job/junit.xml", *selection)
+    argv = pytest_command("/mnt/job/junit.xml", *selection, pytest=pytest)
     path.write_text(
         f"cd '{ROOT}' || exit\nexec env {environment} NETCLAIM_BUILD='{build}' {shlex.join(argv)}\n"
     )
@@ -411,7 +412,8 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
     of vmtest.sh, qemu those of the emulator."""
     directory = directory_of(suite)
     command = directory / "command"
-    write_vm_script(command, build, selection, {"NETCLAIM_TEST_SECONDS": test_seconds})
+    pytest = DEBIAN_PYTEST if "--arm64" in options else PYTEST
+    write_vm_script(command, build, selection, {"NETCLAIM_TEST_SECONDS": test_seconds}, pytest)
     log = directory / "vmtest.log"
     for _ in range(2):
         status = run(
@@ -438,10 +440,10 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
     return pytest_results(suite, directory / "junit.xml", status)
 
 
-def files_with(build, select, directories):
+def files_with(build, select, directories, pytest=PYTEST):
     """The files of these directories that have a test which these options of pytest select."""
     listed = subprocess.run(
-        [*PYTEST, "--collect-only", "-qq", *select, *(TESTS / name for name in directories)],
+        [*pytest, "--collect-only", "-qq", *select, *(TESTS / name for name in directories)],
         cwd=ROOT,
         env={**os.environ, **ENVIRONMENT, "NETCLAIM_BUILD": str(build)},
         capture_output=True,
@@ -500,7 +502,7 @@ def vm_on_arm64(suite, build, nodes=()):
         f"integration/{file}::{test}" for file, names in emulated.IN_VM.items() for test in names
     ]
     tests = ["vm/on_arm64.py", *tests]
-    files_with(build, (), tests)  # compiles them, which would take minutes in the VM
+    files_with(build, (), tests, DEBIAN_PYTEST)  # compiles them, which would take minutes in the VM
     return in_vm(suite, build, nodes or [f"tests/{test}" for test in tests], options=["--arm64"])
 
 

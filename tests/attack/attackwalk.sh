@@ -6,9 +6,10 @@
 set -euo pipefail
 tests=$(dirname "$(dirname "$(realpath "$0")")")
 build=$(cd "$tests/.." && realpath "${NETCLAIM_BUILD:-build/release}")
+interpreter=$("$tests/python" -c 'import sys; print(sys.executable)') # the VM cannot install its libraries
 
 walk() {
-	local argv=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3
+	local argv=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" "$interpreter"
 		"$tests/attack/$1_walk.py" "${@:2}") status=0 command
 	if [ "$1" != pod ]; then
 		"${argv[@]}" || status=$?

@@ -33,6 +33,7 @@ def roots(tmp_path_factory):
         output("skopeo", "--override-arch", name, "copy", ARCHIVE, f"dir:{copy}")
         [layer] = json.loads((copy / "manifest.json").read_text())["layers"]
         with tarfile.open(copy / layer["digest"].removeprefix("sha256:")) as files:
+            files.extraction_filter = lambda entry, _: entry  # keeps modes and absolute links
             files.extractall(found[name])
     return found
 

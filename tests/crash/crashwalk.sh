@@ -10,6 +10,7 @@ set -euo pipefail
 tests=$(dirname "$(dirname "$(realpath "$0")")")
 # an absolute path stays one
 build=$(cd "$tests/.." && realpath "${NETCLAIM_BUILD:-build/release}")
+interpreter=$("$tests/python" -c 'import sys; print(sys.executable)') # the VM cannot install its libraries
 jobs=3
 needs_adapter=false
 if [[ " $*" = *" --manager"[=\ ]@(sriov|nics|rdma|leases|netkit)* ]]; then
@@ -21,7 +22,7 @@ if [[ " $*" = *" --containerd"* ]]; then
 	"$tests/containerd/lab.sh" fetch # there is no network in the VM
 fi
 [[ " $*" != *" --manager"[=\ ]rdma* ]] || "$tests/vm/fetch-workloads.sh"
-walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3 "$tests/crash/crash_walk.py" --jobs "$jobs" "$@")
+walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" "$interpreter" "$tests/crash/crash_walk.py" --jobs "$jobs" "$@")
 
 if [[ " $*" = *" --manager"[=\ ]@(rxqueue|vfio|guid|macvlan)* ]] || { ! $needs_adapter && [[ " $*" != *" --manager"[=\ ]bond* ]] && unshare --net ip link add type dummy 2>/dev/null; }; then
 	exec "${walk[@]}"

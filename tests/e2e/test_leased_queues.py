@@ -6,7 +6,6 @@ import pathlib
 import re
 import shlex
 import subprocess
-import sys
 
 import pytest
 import yaml
@@ -22,7 +21,8 @@ pytestmark = pytest.mark.needs_root
 
 ADAPTER, QUEUE = "ens3f0", 7
 BRIDGE_PLUGIN = "$NETCLAIM_CACHE/containerd/21/usr/lib/cni/bridge"
-PYTHON = f"env PYTHONPATH={ROOT}/tests/lib /usr/bin/python3 -BS"
+DEBIAN_PYTHON = "/usr/bin/python3"
+PYTHON = f"env PYTHONPATH={ROOT}/tests/lib {DEBIAN_PYTHON} -BS"
 
 
 @pytest.fixture
@@ -43,12 +43,12 @@ def leases(cluster):
 
 
 def python_files(scripts):
-    """This machine's Python, with the modules that the scripts import: {path in an image: file}."""
+    """Debian's Python, with the modules that the scripts import: {path in an image: file}."""
     imports = {line for text in scripts for line in re.findall("^import .*", text, re.MULTILINE)}
     listing = "print(*(getattr(m, '__file__', '') for m in sys.modules.values()))"
     code = "\n".join([*imports, "import array, encodings.idna, site", listing])
-    modules = subprocess.check_output([sys.executable, "-IS", "-c", code], text=True).split()
-    programs = [sys.executable, *(path for path in modules if path.endswith(".so"))]
+    modules = subprocess.check_output([DEBIAN_PYTHON, "-IS", "-c", code], text=True).split()
+    programs = [DEBIAN_PYTHON, *(path for path in modules if path.endswith(".so"))]
     libraries = re.findall(r"(/\S+) \(", subprocess.check_output(["ldd", *programs], text=True))
     return {path[1:]: pathlib.Path(path) for path in (*programs, *modules, *libraries)}
 

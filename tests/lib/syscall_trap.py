@@ -40,7 +40,7 @@ SOCKET_CALLS = {  # trapped on request
     "aarch64": {"socket": 198, "getsockopt": 209},
 }[os.uname().machine]
 NAMES = {number: name for name, number in (CALLS | SOCKET_CALLS).items()}
-SYS_PIDFD_GETFD = 438
+SYS_PIDFD_OPEN, SYS_PIDFD_GETFD = 434, 438  # a Python built for old kernels lacks os.pidfd_open
 NEW_LISTENER, WAIT_KILLABLE_RECV = 1 << 3, 1 << 5
 NOTIF_RECV, NOTIF_SEND, CONTINUE = 0xC0502100, 0xC0182101, 1
 NOTIF_ADDFD = 0x40182103
@@ -56,7 +56,7 @@ def _checked(result):
 
 
 def _copy_descriptor(pid, fd):
-    pidfd = os.pidfd_open(pid)
+    pidfd = _checked(_libc.syscall(SYS_PIDFD_OPEN, pid, 0))
     try:
         return _checked(_libc.syscall(SYS_PIDFD_GETFD, pidfd, fd, 0))
     finally:

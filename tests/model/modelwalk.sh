@@ -10,8 +10,9 @@ set -euo pipefail
 tests=$(dirname "$(dirname "$(realpath "$0")")")
 # an absolute path stays one
 build=$(cd "$tests/.." && realpath "${NETCLAIM_BUILD:-build/release}")
+interpreter=$("$tests/python" -c 'import sys; print(sys.executable)') # the VM cannot install its libraries
 [[ " $*" != *" --manager"[=\ ]rdma* ]] || "$tests/vm/fetch-workloads.sh"
-python=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" /usr/bin/python3)
+python=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" "$interpreter")
 walk=("${python[@]}" "$tests/model/model_walk.py")
 twins=("${python[@]}" "$tests/model/twin_walk.py")
 

@@ -38,7 +38,8 @@ def device_class(parameters):
 def mistakes(schema, given):
     """The path below the parameters of each."""
     found = jsonschema.Draft7Validator(schema).iter_errors(given)
-    return {re.sub(r"^.*\.parameters\.?", "", error.json_path) for error in found}
+    paths = ("".join(f"[{step}]" if isinstance(step, int) else f".{step}" for step in error.absolute_path) for error in found)
+    return {re.sub(r"^.*\.parameters\.?", "", path) for path in paths}
 
 
 def parameters_of(schema):

@@ -102,6 +102,7 @@ def unpacked_root(image, tmp_path_factory):
     root = tmp_path_factory.mktemp("root")
     with tarfile.open(read_layout(image[0] / "image")[2]) as layer:
         assert all(entry.uid == entry.gid == 0 and not entry.mode & 0o6022 or entry.issym() for entry in layer)
+        layer.extraction_filter = lambda entry, _: entry  # keeps modes and absolute links
         layer.extractall(root)
     return root
 
