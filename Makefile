@@ -92,7 +92,7 @@ ifeq ($(filter 0 1,$(WERROR)),)
 $(error WERROR is 0 or 1, not "$(WERROR)")
 endif
 
-# C23, by the name that the compilers of Debian 12 know as well: docs/building.md.
+# C23. The compilers of Debian 12 know it only as c2x: see docs/building.md.
 STANDARD := -std=c2x
 
 WARN := -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
@@ -105,8 +105,8 @@ WARN_GCC := -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Walloc-zero -W
 HARDEN := -fstack-protector-strong -fstack-clash-protection -fPIE
 HARDEN_LD := -pie -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code
 # The first is for amd64, the second its counterpart for arm64. -fstrict-flex-arrays=3 would take the arrays [0] of older kernel
-# headers, such as rule_locs, for empty. From GCC 15 on, {0} clears only the first member of a union, and no padding, without
-# -fzero-init-padding-bits.
+# headers, such as rule_locs, for empty. -fzero-init-padding-bits makes {0} clear a whole union: from GCC 15 on, it otherwise
+# clears only the first member.
 HARDEN_PROBED := -fcf-protection=full -mbranch-protection=standard -ftrivial-auto-var-init=zero \
 	-fzero-call-used-regs=used-gpr -fstrict-flex-arrays=2 -fzero-init-padding-bits=all
 
