@@ -41,6 +41,11 @@ def ports(source, destination, data=bytes(16)):
     return struct.pack("!HHHH", source, destination, 8 + len(data), 0) + data
 
 
+def arp_request(mac, address, wanted):
+    head = struct.pack("!HHBBH", 1, IPV4, 6, 4, 1)
+    return ARP, head + mac_bytes(mac) + packed(address) + bytes(6) + packed(wanted)
+
+
 def arp_reply(mac, address):
     return ARP, struct.pack("!HHBBH", 1, IPV4, 6, 4, 2) + mac_bytes(mac) + packed(address) + bytes(
         10

@@ -16,12 +16,14 @@ import functools
 import itertools
 import re
 import subprocess
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 import frames
 import netclaim as nc
+import netlink_bytes as nl
 from adapters import Simulation
 from dhcpd import Dhcpd
 from lan_node import addresses_of, pod_named
@@ -29,13 +31,15 @@ from node_builder import Node
 from nsfd import Netns
 from procs import BUILD, STATD_USER, wait_for
 from scrape import ENDPOINT, Metrics
-from wire_tap import Tap, claimed_address
-from world import ARP_OF_A_ROUTER, FORWARDING, OUTSIDE, configure
+from wire_tap import Recorder, Tap, claimed_address
+from world import ARP_OF_A_ROUTER, FORWARDING, OUTSIDE, POLICER, configure, tune_neighbors
 
 LOOKS = "netclaim_watch_looks_total"
 LINK = "eth0"  # of a router or host
 ROUTER, HOST, NODE, FIRST_POD = 1, 2, 10, 200  # the last parts of their addresses
 THREADS = 16
+BUDGET = 5  # the packets of ARP and neighbor discovery that netclaim may send unasked in a second
+HOUR = 3600  # seconds; as an interval of the watch, no round comes during a test
 # the marks of a test that waits for minutes
 LONG = [
     pytest.mark.second_tier("the watch"),
@@ -43,8 +47,8 @@ LONG = [
 ]
 
 
-def side_by_side(function, items):
-    with ThreadPoolExecutor(THREADS) as pool:
+def side_by_side(function, items, threads=THREADS):
+    with ThreadPoolExecutor(threads) as pool:
         return list(pool.map(function, items))
 
 
@@ -56,6 +60,11 @@ def answers(namespace, address, *options):
 
 def mac_of(namespace, link="net1"):
     return namespace.links()[link]["address"]
+
+
+def mtu_of(pod):
+    with nl.open_in(pod) as sock:
+        return nl.number(nl.get_link(sock, name="net1").attributes[nl.MTU])
 
 
 class Lan:
@@ -134,6 +143,31 @@ class Lan:
         self.router.run("sysctl", "-w", *ARP_OF_A_ROUTER, *FORWARDING)
         configure(self.router, *(f"address add {address} dev lo" for address in OUTSIDE))
 
+    def limit_arp(self):
+        self.router.run("nft", POLICER)
+
+    def keep_neighbors(self):
+        """The router keeps its entries for long, as hardware does. Linux would check each after
+        five seconds, and the pod's kernel would then check the router in turn."""
+        tune_neighbors(self.router, LINK, delay_first_probe_time=HOUR)
+
+    def ignore_arp(self):
+        """The router still forwards, as during an upgrade or a change of its supervisor."""
+        chain = "chain input { type filter hook input priority filter;"
+        self.router.run(
+            "nft",
+            f"table arp upgrade {{ {chain} drop; }}; }};"
+            f" table ip6 upgrade {{ {chain} icmpv6 type nd-neighbor-solicit drop; }}; }}",
+        )
+
+    def hang_router(self):
+        """Its link stays up."""
+        drop = f'type filter hook ingress device "{LINK}" priority 0; policy drop;'
+        self.router.run("nft", f"table netdev hung {{ chain in {{ {drop} }}; }}")
+
+    def set_carrier(self, is_up):
+        configure(self.world.peer, f"link set {self.port} {'up' if is_up else 'down'}")
+
     @functools.cached_property
     def host(self):
         return self.join(HOST)
@@ -160,6 +194,21 @@ class Lan:
     def use_ipv6(self):
         ipv6 = {"subnet": f"{self.address(0, 1)}/64", "rangeStart": self.address(FIRST_POD, 1)}
         self.network["ranges"] = [ipv6 | {"gateway": self.address(ROUTER, 1)}]
+
+    def make_room(self, count):
+        """For up to 250 pods."""
+        self.network["count"] = count
+        self.claims = [(f"{self.name}-{n}", None) for n in range(count)]
+        if "range" in self.network:
+            prefix = f"10.{100 + self.number}"
+            self.network |= {"subnet": f"{prefix}.0.0/16", "range": f"{prefix}.1.1-250"}
+            configure(self.router, f"address add {self.address(ROUTER)}/16 dev {LINK}")
+
+    def route_outside(self):
+        """The pods call the client behind the router by net1."""
+        has_ipv6 = "ranges" in self.network
+        subnets = ("198.51.100.0/24", "2001:db8:ff::/64")[: 1 + has_ipv6]
+        self.network["routes"] = [{"destination": subnet} for subnet in subnets]
 
     # --- packets
 
@@ -198,6 +247,10 @@ class Lan:
         """Of the frames that the node and its pods send."""
         return Tap(self.world.peer, self.port)
 
+    def record(self):
+        """The same frames, with their times."""
+        return Recorder(self.world.peer, self.port)
+
 
 class Case:
     """A LAN that is named after the class."""
@@ -221,6 +274,11 @@ class WatchedNode(Node):
     def __init__(self, procs, rundir, world):
         super().__init__(procs, rundir, world)
         self.lans, self.containers = [], []
+        self.has_net_raw = True  # False: as with the chart's `probesFromPods: false`
+
+    def via_of(self, name):
+        lacks_it = name == "netnsd" and not self.has_net_raw
+        return [*super().via_of(name), *["/usr/bin/setpriv", "--bounding-set=-net_raw"] * lacks_it]
 
     def close(self):
         for container in self.containers:
@@ -276,16 +334,29 @@ class WatchedNode(Node):
     def uses(self):
         return [use for lan in self.lans for use in lan.uses]
 
-    def run_pod(self, lan):
-        """Its attribute `addresses` has those of net1."""
+    def new_pod(self, lan):
+        """Its claim is not yet prepared."""
         device, parameters = lan.claims[len(lan.uses)]
         use = pod_named(self, f"{lan.name}-{len(lan.uses)}", device)
         if parameters:
             use.claim.object["status"]["allocation"]["devices"]["config"] = [nc.opaque(parameters)]
             use.claim.write()
+        return use
+
+    def run_pod(self, lan, use=None):
+        """Its attribute `addresses` has those of net1. use: one of new_pod()."""
+        use = use or self.new_pod(lan)
         lan.uses.append(use.__enter__())
         use.addresses = addresses_of(use.pod)
         return use
+
+    def run_together(self, lan, count):
+        """Starts so many pods at the same moment."""
+        for _ in range(count):
+            lan.uses.append(self.new_pod(lan))
+            lan.uses[-1].pod = self.world.pod()
+        for use in side_by_side(lambda use: use.__enter__(), lan.uses[-count:], count):
+            use.addresses = addresses_of(use.pod)
 
     def run_pods(self, *lans):
         """Starts a pod in each, and returns them after the checks of a new interface."""
@@ -294,10 +365,25 @@ class WatchedNode(Node):
         return uses
 
     def wait_inspected(self):
+        """The pods of a parent share its budget, so each may add a second."""
+
         def due():
             return [row for row in self.rows() if row.get("InspectionDue")]
 
-        wait_for(lambda: not due(), 20, lambda: f"the end of the first inspection of {due()}")
+        def is_done():
+            time.sleep(len(self.uses()) / 500)  # many rows keep statd and the test busy
+            return not due()
+
+        seconds = 20 + len(self.uses())
+        wait_for(is_done, seconds, lambda: f"the end of the first inspection of {due()}")
+
+    def change_mtu(self, lan, mtu):
+        """Returns when each pod has it, and no inspection is due."""
+        lan.network["mtu"] = mtu
+        self.reload()
+        for use in lan.uses:
+            wait_for(lambda pod=use.pod: mtu_of(pod) == mtu, 20, "the new MTU")
+        self.wait_inspected()
 
     # --- what users see
 
@@ -318,8 +404,9 @@ class WatchedNode(Node):
 
     def wait_rounds(self, count, watched=None):
         """Until each of so many pods, by default of all, has had this number of looks more."""
-        wanted = self.looks() + count * (watched or len(self.uses()))
-        wait_for(lambda: self.looks() >= wanted, 10 + count, f"{count} rounds of the watch")
+        looks = count * (watched or len(self.uses()))
+        wanted, seconds = self.looks() + looks, 10 + count + looks / BUDGET
+        wait_for(lambda: self.looks() >= wanted, seconds, f"{count} rounds of the watch")
 
     def logged(self, *levels):
         """The lines of all daemons with these levels."""

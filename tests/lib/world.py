@@ -23,6 +23,7 @@ import contextlib
 import functools
 import itertools
 import os
+import pathlib
 import socket
 import subprocess
 
@@ -54,6 +55,24 @@ OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default r
 # Without these, Linux answers and sends ARP for OUTSIDE on the LAN, and a pod needs no gateway.
 ARP_OF_A_ROUTER = ("net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_announce=2")
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
+
+ARP_LIMIT = 15  # packets a second: the default of dynamic ARP inspection
+# A router polices what reaches its processor. ARP and neighbor discovery have a limit each.
+_OVER_THE_LIMIT = f"limit rate over {ARP_LIMIT}/second burst {ARP_LIMIT} packets counter drop"
+POLICER = f"""
+table arp policer {{
+    chain input {{
+        type filter hook input priority filter
+        {_OVER_THE_LIMIT}
+    }}
+}}
+table ip6 policer {{
+    chain input {{
+        type filter hook input priority filter
+        icmpv6 type {{ nd-neighbor-solicit, nd-neighbor-advert }} {_OVER_THE_LIMIT}
+    }}
+}}
+"""
 
 # kube-proxy forwards no invalid packet. Cilium and Calico drop foreign sources of a pod.
 NODE_RULES = """
@@ -111,6 +130,13 @@ def settle_switches():
     """A bridge of the peer forwards to a link some time after that link has come up."""
     for peer in _peers:
         settle_links(peer)
+
+
+def tune_neighbors(namespace, link, **values):
+    """Sets parameters of arp(7) for a link, in both families."""
+    with namespace.entered():
+        for family, (name, value) in itertools.product(("ipv4", "ipv6"), values.items()):
+            pathlib.Path("/proc/sys/net", family, "neigh", link, name).write_text(str(value))
 
 
 def _addresses(link, pair, lengths):
