@@ -20,6 +20,7 @@ sys.path.insert(0, str(HERE))
 
 import admission_measures  # noqa: E402
 import answer_measures  # noqa: E402
+import arp_measures  # noqa: E402
 import calls_measures  # noqa: E402
 import count_measures  # noqa: E402
 import creation_measures  # noqa: E402
@@ -47,6 +48,7 @@ ALL = {
     "follow": follow_measures.follow,
     "learnt": follow_measures.learnt,
     "watch": watch_measures.watch,
+    "arp": arp_measures.arp,
     "calls": calls_measures.calls,
     "leaving": creation_measures.leaving,
     "counts": count_measures.counts,
@@ -85,10 +87,10 @@ def arguments():
     parser.add_argument("--idle", type=float, default=10, metavar="S", help="seconds of idling (10)")
     parser.add_argument("--restores", type=int, default=5, metavar="N",
                         help="restarts of statd with an API server (5)")
-    parser.add_argument("--pods", type=int, default=30, metavar="N", help="pods created at once in a cluster (30)")
+    parser.add_argument("--pods", type=int, default=30, metavar="N", help="pods created at once in a cluster, or with DHCP in arp (30)")
     parser.add_argument("--bursts", type=int, default=3, metavar="N", help="times that they are created (3)")
     parser.add_argument("--watch-interval", type=float, metavar="S",
-                        help="of statd in the group watch, which measures for so long (statd's default)")
+                        help="of statd in the group watch, which measures for so long (statd's default), and in arp (10)")
     parser.add_argument("--cycles", type=int, metavar="N", const=1000, nargs="?",
                         help="also look for leaks over so many claims (1000)")
     parser.add_argument("--smoke", action="store_true", help="a few of each: does the bench work?")
