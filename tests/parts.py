@@ -24,6 +24,8 @@ PROGRAMS = "integration/programs"
 NO_PROGRAMS = f"--ignore={suites.TESTS / PROGRAMS}"  # they have a part of their own
 WATCH = "integration/watch"
 NO_WATCH = f"--ignore={suites.TESTS / WATCH}"  # so have its long tests
+SENDERS = f"{WATCH}/test_many_senders.py"
+NO_SENDERS = f"--ignore={suites.TESTS / SENDERS}"
 WALKS = ("model", "attack", "crash")
 TOOLS = [ARM64.relative_to(suites.ROOT) / name for name in emulated.TOOLS]
 PLANS = "integration/networks/test_plan_of_every_field.py"
@@ -92,8 +94,17 @@ PARTS = {
     ),
     "watch": Watched(
         "breakages with default settings, a real Prometheus, 1,000 rounds of healthy networks",
-        [[suite("watch", suites.integration, select=REST, directories=[WATCH])]],
+        [[suite("watch", suites.integration, select=[*REST, NO_SENDERS], directories=[WATCH])]],
         ("programs",),
+    ),
+    "many-pods": Watched(
+        "250 pods behind a router that limits ARP, with and without the watch",
+        [[suite("many-pods", suites.integration, directories=[SENDERS])]],
+    ),
+    "vm-many-pods": Watched(
+        "the same pods in the VM, with the kernel's default limit of neighbor entries",
+        [[suite("vm-many-pods", suites.vm_with_many_pods)]],
+        ("vm",),
     ),
     "plans": Watched(
         "a change of each field: planned, applied, and followed by a reboot",

@@ -67,6 +67,7 @@ IN_VM = "in_vm or needs_dummy or needs_igb"
 # has all containerds.
 VM_VARIABLES = {
     "NETCLAIM_CYCLES": None,
+    "NETCLAIM_PODS": None,
     "NETCLAIM_SEED": None,
     "NETCLAIM_TEST_SECONDS": None,
     "NETCLAIM_CONTAINERDS": "21",
@@ -494,6 +495,11 @@ def vm_without_ipv6(suite, build, nodes=()):
 def vm_with_netdevsim(suite, build, nodes=()):
     """A physical function with more virtual functions than a current kernel simulates."""
     return in_vm(suite, build, nodes or ["tests/vm/many_functions.py"], options=["--netdevsim"])
+
+
+def vm_with_many_pods(suite, build, nodes=()):
+    """250 pods, with the kernel's default limit of neighbor entries."""
+    return in_vm(suite, build, nodes or ["-s", "tests/vm/many_pods.py"], test_seconds=3000)
 
 
 def vm_on_arm64(suite, build, nodes=()):

@@ -30,6 +30,7 @@ class Traffic(contextlib.ExitStack):
         super().__init__()
         self._pause, self._servers, self._flows = pause, {}, []
         self._missing, self._turns = collections.Counter(), 0
+        self.missing = 0  # after the last turn; some of these datagrams may still arrive
         for family in families:
             server = self.enter_context(udp_socket(router, family, OUTSIDE[family]))
             server.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
@@ -56,6 +57,7 @@ class Traffic(contextlib.ExitStack):
                 with contextlib.suppress(OSError):  # a datagram that cannot be sent is lost
                     client.send(NUMBER.pack(number))
             self._receive()
+            self.missing = self._missing.total()
             self._turns += 1
 
     def _receive(self):

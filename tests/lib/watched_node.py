@@ -350,12 +350,12 @@ class WatchedNode(Node):
         use.addresses = addresses_of(use.pod)
         return use
 
-    def run_together(self, lan, count):
-        """Starts so many pods at the same moment."""
+    def run_together(self, lan, count, at_once=None):
+        """Starts so many pods side by side, by default all at the same moment."""
         for _ in range(count):
             lan.uses.append(self.new_pod(lan))
             lan.uses[-1].pod = self.world.pod()
-        for use in side_by_side(lambda use: use.__enter__(), lan.uses[-count:], count):
+        for use in side_by_side(lambda use: use.__enter__(), lan.uses[-count:], at_once or count):
             use.addresses = addresses_of(use.pod)
 
     def run_pods(self, *lans):
