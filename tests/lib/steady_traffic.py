@@ -42,13 +42,12 @@ class Traffic(contextlib.ExitStack):
         self.callback(self._stop)
 
     def add(self, use):
-        """The pod begins to send, and must choose the addresses of net1 for that."""
+        """The pod begins to send, from the addresses of net1."""
         for family, server in self._servers.items():
-            client = udp_socket(use.pod, family)
+            client = udp_socket(use.pod, family, use.addresses[family])
             client.setblocking(False)
             client.connect(server.getsockname())
             self._flows.append((client, use.addresses[family]))
-            assert client.getsockname()[0] == use.addresses[family]
 
     def _send(self):
         while not self._is_over.wait(self._pause):
