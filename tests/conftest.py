@@ -14,7 +14,7 @@ import pytest
 import features
 import procs as procs_module
 import tiers
-from world import World
+from real_lan import world_for
 
 
 # for a test with its fixtures; the longest take a sixth of it on an idle machine
@@ -132,9 +132,9 @@ def linear_strings(monkeypatch):
 
 
 @pytest.fixture
-def world():
-    """A node with an uplink, a peer on its wire, and pods: lib/world.py."""
-    with World() as made:
+def world(request):
+    """A node with an uplink, a peer on its wire, and pods: lib/world.py and lib/real_lan.py."""
+    with world_for(request.path)() as made:
         yield made
 
 

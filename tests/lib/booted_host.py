@@ -17,6 +17,7 @@ The host is a SystemdNode. So all its boots have this machine's boot ID, and a p
 data that a program has written.
 """
 
+import contextlib
 import json
 import re
 import shutil
@@ -27,6 +28,7 @@ from pathlib import Path
 import pytest
 
 import doc_commands
+import real_lan
 from nsfd import Netns
 from procs import BUILD, ROOT, wait_for
 from systemd_node import SystemdNode
@@ -78,7 +80,8 @@ def service_recipe(name, network="lan", page=PAGE):
 
 
 class Lan:
-    """The router, with the bridge `lan` and its port `wire` to the host, and a client behind it."""
+    """The router, with the bridge `lan` and its port `wire` to the host, and a client behind it.
+    It has what real_lan.py describes."""
 
     def __init__(self, directory):
         self.router, self.client = Netns(), Netns()
@@ -97,8 +100,13 @@ class Lan:
         self.client.ip("link set eth0 up")
         self.client.ip(f"address add {CLIENT}/24 dev eth0")
         self.client.ip(f"route add default via {OUTSIDE}")
+        self.others = contextlib.ExitStack()
+        self.router.ip("address add fe80::1/64 dev lan nodad")
+        real_lan.add_second_server(self.others, self.router, {"lan": ROUTER})
+        real_lan.furnish_router(self.others, self.router, "lan", ROUTER)
 
     def close(self):
+        self.others.close()
         self.stop_serving()
         self.router.close()
         self.client.close()

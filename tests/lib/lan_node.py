@@ -10,7 +10,7 @@ from adapter_node import Use
 from adapters import Simulation
 from child_node import ChildNode
 from dhcpd import Dhcpd
-from world import LAN, LAN_SUBNETS, ROUTER, UPLINK
+from world import ADVERTISED, LAN, LAN_SUBNETS, ROUTER, UPLINK
 
 PORT = "0000:3b:00.0"
 # kind -> a device, and what its claim needs
@@ -176,9 +176,11 @@ def drop_foreign_macs(world):
 
 
 def addresses_of(pod):
-    """The global addresses of net1, without their lengths."""
+    """The global addresses of net1, without their lengths. One in the prefix of real_lan.py is
+    left out: the pod's kernel forms it when it pleases."""
     (link,) = json.loads(pod.ip("-j address show net1"))
-    return [a["local"] for a in link["addr_info"] if a["scope"] == "global"]
+    found = (a["local"] for a in link["addr_info"] if a["scope"] == "global")
+    return [address for address in found if not address.startswith(ADVERTISED)]
 
 
 def way(pod, address, source=None):

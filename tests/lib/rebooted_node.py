@@ -24,7 +24,8 @@ from node_builder import MANAGERS, Node
 from procs import BUILD, Processes, patient, wait_for
 from queue_adapter import QueueAdapter
 from queue_node import NIC, QUEUES, add_veth
-from world import LAN, WIRE, World, configure
+from real_lan import RealWorld
+from world import LAN, WIRE, configure
 
 PORT = "port0"
 UNITS = {"k": 10**3, "M": 10**6, "G": 10**9, "T": 10**12}
@@ -82,7 +83,7 @@ class RebootedNode(Node):
     def boot(self):
         directory = self.directory / f"boot{next(self.boots)}"
         directory.mkdir()
-        self.world = world = self.power.enter_context(World())
+        self.world = world = self.power.enter_context(RealWorld())
         self.host = world.node
         for name in "spare0", "small0", "unplugged0":
             world.cable(name)

@@ -24,6 +24,7 @@ import pytest
 import frames
 import netclaim as nc
 import netlink_bytes as nl
+import real_lan
 from adapters import Simulation
 from dhcpd import Dhcpd
 from lan_node import addresses_of, pod_named
@@ -32,7 +33,7 @@ from nsfd import Netns
 from procs import BUILD, STATD_USER, wait_for
 from scrape import ENDPOINT, Metrics
 from wire_tap import Recorder, Tap, claimed_address
-from world import ARP_OF_A_ROUTER, FORWARDING, OUTSIDE, POLICER, configure, tune_neighbors
+from world import ARP_OF_A_ROUTER, FORWARDING, OUTSIDE, configure, limit_arp, tune_neighbors
 
 LOOKS = "netclaim_watch_looks_total"
 LINK = "eth0"  # of a router or host
@@ -79,7 +80,7 @@ class Lan:
         self.network |= {"range": f"{self.address(FIRST_POD)}-{self.address(FIRST_POD + 39)}"}
         self.has_node_address = True
         self.claims = [(f"{name}-{n}", None) for n in range(8)]  # devices and parameters
-        self.uses, self.router, self.server = [], None, None
+        self.uses, self.router, self.server, self.second_server = [], None, None, None
         self._members = itertools.count()
         configure(self.world.peer, f"link add {self.switch} up type bridge mcast_snooping 0")
 
@@ -144,7 +145,13 @@ class Lan:
         configure(self.router, *(f"address add {address} dev lo" for address in OUTSIDE))
 
     def limit_arp(self):
-        self.router.run("nft", POLICER)
+        limit_arp(self.router, LINK, self.address(ROUTER))
+
+    def make_real(self):
+        """As real_lan.py describes it."""
+        real_lan.furnish_router(self.world, self.router, LINK, self.address(ROUTER))
+        neighbors = {self.switch: self.address(ROUTER)}
+        self.second_server = real_lan.add_second_server(self.world, self.world.peer, neighbors)
 
     def keep_neighbors(self):
         """The router keeps its entries for long, as hardware does. Linux would check each after
@@ -208,7 +215,10 @@ class Lan:
         """The pods call the client behind the router by net1."""
         has_ipv6 = "ranges" in self.network
         subnets = ("198.51.100.0/24", "2001:db8:ff::/64")[: 1 + has_ipv6]
-        self.network["routes"] = [{"destination": subnet} for subnet in subnets]
+        self.network["routes"] = [
+            {"destination": subnet, "gateway": self.address(ROUTER, family)}
+            for family, subnet in enumerate(subnets)
+        ]
 
     # --- packets
 

@@ -39,6 +39,7 @@ SECOND_NODE = ("192.0.2.11", "2001:db8:1::11")
 HOST = ("192.0.2.2", "2001:db8:1::2")  # on the LAN, and unknown to the node
 LAN = "router"  # the peer's bridge
 LAN_SUBNETS = ("192.0.2.0/24", "2001:db8:1::/64")
+ADVERTISED = "fdaa:a:a:a:"  # how the addresses begin that hosts form themselves: real_lan.py
 SECOND_POD = ("10.244.255.2", "fd00:244::2:2")
 SERVICES = ("10.43.0.0/16", "fd00:43::/112")
 SERVICE = ("10.43.0.10", "fd00:43::a")  # on the second node; only the node has a route to it
@@ -57,22 +58,6 @@ ARP_OF_A_ROUTER = ("net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_anno
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
 
 ARP_LIMIT = 15  # packets a second: the default of dynamic ARP inspection
-# A router polices what reaches its processor. ARP and neighbor discovery have a limit each.
-_OVER_THE_LIMIT = f"limit rate over {ARP_LIMIT}/second burst {ARP_LIMIT} packets counter drop"
-POLICER = f"""
-table arp policer {{
-    chain input {{
-        type filter hook input priority filter
-        {_OVER_THE_LIMIT}
-    }}
-}}
-table ip6 policer {{
-    chain input {{
-        type filter hook input priority filter
-        icmpv6 type {{ nd-neighbor-solicit, nd-neighbor-advert }} {_OVER_THE_LIMIT}
-    }}
-}}
-"""
 
 # kube-proxy forwards no invalid packet. Cilium and Calico drop foreign sources of a pod.
 NODE_RULES = """
@@ -130,6 +115,22 @@ def settle_switches():
     """A bridge of the peer forwards to a link some time after that link has come up."""
     for peer in _peers:
         settle_links(peer)
+
+
+def limit_arp(router, link, address):
+    """A router polices what reaches its processor: ARP and neighbor discovery have a limit each.
+
+    Every ARP packet counts, but only those for this address are dropped: a test may give the
+    namespace further addresses, which stand for other hosts.
+    """
+    chain = f'chain input {{ type filter hook input priority filter; iifname "{link}"'
+    is_over = f"limit rate over {ARP_LIMIT}/second burst {ARP_LIMIT} packets"
+    discovery = "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert }"
+    router.run(
+        "nft",
+        f"table arp policer {{ {chain} {is_over} arp daddr ip {address} drop; }}; }};"
+        f" table ip6 policer {{ {chain} {discovery} {is_over} drop; }}; }}",
+    )
 
 
 def tune_neighbors(namespace, link, **values):
@@ -367,6 +368,7 @@ class World(contextlib.ExitStack):
 
     def _join_lan(self, name, addresses):
         made = self.enter_context(nsfd.Netns())
+        made.run("sysctl", "-w", "net.ipv6.conf.default.accept_ra=0")  # its routes are static
         configure(
             self.peer,
             f"link add far-{name} type veth peer name {UPLINK} netns {made.path}",
