@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The daemon around inside.c.
+ * The daemon around inside.c and inquiry.c.
  *
  * It makes one change at a time, and its loop blocks while that child runs: the process has no
- * other work, a child takes about a millisecond, and inside.c gives up on a child before the
+ * other work, a child takes about a millisecond, and inquiry.c gives up on a child before the
  * caller's deadline. A request that waited in the queue past its caller's deadline is refused.
  *
  * Requests are served without waiting for the reply to hello, which contains nothing that is
@@ -19,19 +19,18 @@
 #include "common/base/log.h"
 #include "common/netdev/netlink/netns.h"
 #include "common/record/check.h"
-#include "netnsd/inspect/address_probe.h"
+#include "netnsd/inspect/ask.h"
 #include "netnsd/inspect/link_count.h"
 #include "netnsd/kernel/inside.h"
 #include "netnsd/inspect/look.h"
 #include "netnsd/tables/nft.h"
 #include "netnsd/inspect/pod_inspect.h"
-#include "netnsd/inspect/pod_stack.h"
 #include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables/tables.h"
 
 /* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the
  * second is for a statd that has just restarted. */
-#define MAX_PROBES      64
+#define MAX_CHILDREN    64
 #define MAX_INSPECTIONS 2
 
 /* --- serving ------------------------------------------------------------------------------ */
@@ -78,35 +77,35 @@ static void on_create(void *ctx, struct rpc_call *call, const void *request UNUS
 		rpc_reply(call, &nothing, &fd);
 }
 
+/* Answers the call if it is refused. */
+static bool accepts(const struct netnsd *n, struct rpc_call *call, int netns_fd)
+{
+	struct err err = ERR_INIT;
+
+	if (check_call(n, call, netns_fd, &err) == 0)
+		return true;
+	rpc_reply_err(call, &err);
+	return false;
+}
+
 static void on_sysctl(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const struct netns_sysctl *r = request;
 	const struct netnsd *n = ctx;
-	const struct empty nothing = {0};
-	struct err err = ERR_INIT;
+	const struct sysctl_job job = {n->sysctl_dir_fd, r};
 
-	if (check_call(n, call, fds[0], &err) < 0 ||
-		sysctls_write(fds[0], n->sysctl_dir_fd, r, &err) < 0) {
-		rpc_reply_err(call, &err);
-	} else {
-		LOG(DEBUG, FIELDS(F("interface", r->if_name)), "%zu sysctl%s written", r->settings.n,
-			plural(r->settings.n));
-		rpc_reply(call, &nothing, NULL);
-	}
+	if (accepts(n, call, fds[0]))
+		inquiry_run(call, &(struct inquiry_order){fds[0], sysctls_write, &job, .fds = {n->sysctl_dir_fd}});
 }
 
 static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const struct netns_rdma *r = request;
 	const struct netnsd *n = ctx;
-	const struct empty nothing = {0};
-	struct err err = ERR_INIT;
+	const struct rdma_return job = {n->own_netns, (uint32_t)r->index.v};
 
-	if (check_call(n, call, fds[0], &err) < 0 ||
-		inside_return_rdma(fds[0], n->own_netns, (uint32_t)r->index.v, &err) < 0)
-		rpc_reply_err(call, &err);
-	else
-		rpc_reply(call, &nothing, NULL);
+	if (accepts(n, call, fds[0]))
+		inquiry_run(call, &(struct inquiry_order){fds[0], inside_return_rdma, &job, .fds = {n->own_netns}});
 }
 
 static int read_table(uint16_t family, const char *link, struct drops *to, struct err *err)
@@ -123,7 +122,7 @@ static int read_table(uint16_t family, const char *link, struct drops *to, struc
 	return 0;
 }
 
-static int read_drops(const void *request, struct drops *ret, struct err *err)
+static int read_drops(const void *request, void *ret, struct err *err)
 {
 	const struct netns_drops *r = request;
 
@@ -136,18 +135,14 @@ static int read_drops(const void *request, struct drops *ret, struct err *err)
 static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const enum api_method method = rpc_call_method(call);
-	inside_job *job = method == API_NETNS_FILTER  ? filter_table_set
+	inquiry_job *job = method == API_NETNS_FILTER  ? filter_table_set
 			  : method == API_NETNS_GUARD ? guard_table_set
 			  : method == API_NETNS_ANSWERS ? answer_table_set
 			  : method == API_NETNS_VERIFY ? tables_verify
 						      : read_drops;
-	struct drops drops = {0}; /* an empty result has no fields */
-	struct err err = ERR_INIT;
 
-	if (check_call(ctx, call, fds[0], &err) < 0 || inside_run(method, fds[0], job, request, &drops, &err) < 0)
-		rpc_reply_err(call, &err);
-	else
-		rpc_reply(call, &drops, NULL);
+	if (accepts(ctx, call, fds[0]))
+		inquiry_run(call, &(struct inquiry_order){.netns_fd = fds[0], .job = job, .ctx = request});
 }
 
 static void on_inspect(void *ctx, struct rpc_call *call, const void *request, int *fds)
@@ -155,68 +150,51 @@ static void on_inspect(void *ctx, struct rpc_call *call, const void *request, in
 	const struct netns_inspect *r = request;
 	struct netnsd *n = ctx;
 	cleanup_close int legacy_fd = -1;
-	struct err err = ERR_INIT;
 
-	if (check_call(n, call, fds[0], &err) < 0) {
-		rpc_reply_err(call, &err);
+	if (!accepts(n, call, fds[0]))
 		return;
-	}
 	if (r->peer)
 		legacy_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, is_ipv6(r->peer) ? "ip6_tables_names" : "ip_tables_names");
-	inquiry_start(&n->inquiries, call, MAX_INSPECTIONS, fds[0], pod_inspect, &(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd});
+	inquiry_start(&n->inquiries, call, MAX_INSPECTIONS,
+		&(struct inquiry_order){fds[0], pod_inspect, &(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd},
+			.fds = {n->sysctl_dir_fd, legacy_fd}});
 }
 
-struct probe_job {
-	const struct netns_probe *request;
-	int packet_list_fd;
-};
-
-static int probe_unless_stack(const void *ctx, void *result, struct err *err)
+static void on_ask(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const struct probe_job *job = ctx;
-
-	if (!job->request->spares_stack.v || !pod_has_stack(job->packet_list_fd, (int)job->request->ifindex.v))
-		return address_probe(job->request, result, err);
-	((struct device_ask_result *)result)->has_stack = (struct rec_bool){true, true};
-	return 0;
-}
-
-static void on_probe(void *ctx, struct rpc_call *call, const void *request, int *fds)
-{
-	const struct netns_probe *r = request;
+	const struct netns_ask *r = request;
 	struct netnsd *n = ctx;
 	cleanup_close int packet_list_fd = -1;
-	struct err err = ERR_INIT;
 
-	if (check_call(n, call, fds[0], &err) < 0) {
-		rpc_reply_err(call, &err);
+	if (!accepts(n, call, fds[0]))
 		return;
-	}
 	if (r->spares_stack.v)
 		packet_list_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, "packet");
-	inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], probe_unless_stack, &(struct probe_job){r, packet_list_fd});
+	ask_start(&n->inquiries, call, MAX_CHILDREN, fds[0], r, packet_list_fd);
+}
+
+static void on_ask_node(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
+{
+	struct netnsd *n = ctx;
+
+	ask_start(&n->inquiries, call, MAX_CHILDREN, n->own_netns, request, -1);
 }
 
 static void on_look(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	struct netnsd *n = ctx;
-	struct err err = ERR_INIT;
 
-	if (check_call(n, call, fds[0], &err) < 0)
-		rpc_reply_err(call, &err);
-	else
-		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], look, &(struct look_order){request, fds[0], n->own_netns});
+	if (accepts(n, call, fds[0]))
+		inquiry_start(&n->inquiries, call, MAX_CHILDREN, &(struct inquiry_order){.netns_fd = fds[0], .job = look, .ctx = request});
 }
 
 static void on_count(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds)
 {
 	struct netnsd *n = ctx;
-	struct err err = ERR_INIT;
 
-	if (check_call(n, call, fds[0], &err) < 0)
-		rpc_reply_err(call, &err);
-	else
-		inquiry_start(&n->inquiries, call, MAX_PROBES, fds[0], link_count, NULL);
+	if (accepts(n, call, fds[0]))
+		inquiry_start(&n->inquiries, call, MAX_CHILDREN,
+			&(struct inquiry_order){.netns_fd = fds[0], .job = link_count, .is_unprivileged = true});
 }
 
 static const struct rpc_service services[] = {
@@ -230,7 +208,8 @@ static const struct rpc_service services[] = {
 	{API_NETNS_DROPS, on_table},
 	{API_NETNS_VERIFY, on_table},
 	{API_NETNS_INSPECT, on_inspect},
-	{API_NETNS_PROBE, on_probe},
+	{API_NETNS_ASK, on_ask},
+	{API_NETNS_ASK_NODE, on_ask_node},
 	{API_NETNS_LOOK, on_look},
 	{API_NETNS_COUNT, on_count},
 };
@@ -293,7 +272,7 @@ int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct e
 
 static void on_child_ended(uv_signal_t *handle UNUSED, int signal UNUSED)
 {
-	inside_reap();
+	inquiry_reap();
 }
 
 static void stop(void *ctx)

@@ -12,7 +12,7 @@
 
 #include "common/base/util.h"
 
-/* CAP_NET_RAW is for netns.probe and netns.look, and optional. */
+/* CAP_NET_RAW is for netns.ask and netns.askNode, and optional. */
 static const int caps[] = {CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW};
 
 static const struct file_rule files[] = {
@@ -28,6 +28,7 @@ static const char *const syscalls[] = {
 	"wait4",
 	"prctl",
 	"capset", /* it can only drop capabilities */
+	"close_range",
 	/* in the namespace */
 	"setns",
 	"unshare",

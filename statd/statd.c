@@ -23,6 +23,7 @@
 #include "statd/goals/runner.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/upkeep/settle.h"
+#include "statd/probes/probes.h"
 #include "statd/upkeep/watch.h"
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
@@ -364,6 +365,8 @@ static void close_all(struct statd *s)
 	run_close(s);
 	metrics_endpoint_close(take_ptr(s->metrics_endpoint));
 	queue_close(s);
+	probes_close(s); /* after the inspections, which cancel their orders */
+	strlist_fini(&s->goals.unjudged);
 	status_queue_close(&s->status);
 	offer_close(s);
 	publisher_close(&s->publisher);

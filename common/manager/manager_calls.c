@@ -308,11 +308,11 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 
 	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
 		return -1;
-	if (r->round.v > 0 && lacks_router_watch(m, r->allocation))
+	if (r->is_last.v && lacks_router_watch(m, r->allocation))
 		suspects_add(&m->host->suspects, r->allocation->device->name);
 	if (link_inspect(&k, found, err) < 0)
 		return -1;
-	if (r->description || (found->router_answers.set && !found->router_answers.v))
+	if (r->description || r->has_silence.v)
 		inspect_port(m, r->allocation, found);
 	if (r->description && found->addresses.n > 0)
 		inspect_gids(m, &k, found);

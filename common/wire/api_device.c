@@ -298,6 +298,7 @@ FIELDS_OF(alloc_row_fields){
 	REC_STR(struct alloc_row, leased, "LeasedIP", REC_OPTIONAL, 0, check_ip_prefix,
 		"its address from a DHCP server"),
 	REC_BOOL(struct alloc_row, is_bridged, "Bridged", REC_OPTIONAL, "its link is a port of a bridge in the pod"),
+	REC_BOOL(struct alloc_row, is_probed, "Probed", REC_OPTIONAL, "no host has answered for its addresses, which no pod has used yet"),
 	REC_BOOL(struct alloc_row, is_lease_new, "LeaseIsNew", REC_OPTIONAL, "no pod has used that address yet"),
 	REC_SUB(struct alloc_row, link, "Link", REC_OPTIONAL, struct link_place, &rec_link_place,
 		"where its counters are read"),
@@ -369,6 +370,13 @@ bool alloc_row_is_on_bridge(const struct alloc_row *row)
 		row->prepared ? packed_text(row->prepared->attributes, "interfaceType", "string") : NULL;
 
 	return str_equal(type, "bridge");
+}
+
+char *device_parent_name(const struct device *device)
+{
+	char *name = packed_text(device->attributes, "parentIfName", "string");
+
+	return name ? name : packed_text(device->attributes, "pfName", "string");
 }
 
 int64_t alloc_row_host_vlan(const struct alloc_row *row)

@@ -304,6 +304,8 @@ struct alloc_row {
 	struct rec_bool
 		is_lease_new; /* no pod has used `leased` yet, so the first attach need not ask the server */
 	struct rec_bool
+		is_probed; /* no host has answered for any of its addresses, and no pod has used them yet */
+	struct rec_bool
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
 	/* Set while it has PROBLEM_ALTERED. True if the pod cannot reach its network because of that. */
 	struct rec_bool is_cut_off;
@@ -314,6 +316,8 @@ extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
 /* The VLAN in which the node's kernel receives the frames of a macvlan, ipvlan or VLAN interface, or 0. */
 int64_t alloc_row_host_vlan(const struct alloc_row *row);
+/* The node's link by which a child or a VF sends; NULL for other devices. The caller frees it. */
+char *device_parent_name(const struct device *device);
 /* Whether the device is a veth on a bridge of the node. */
 bool alloc_row_is_on_bridge(const struct alloc_row *row);
 /* Cilium drops the frames of VLANs that it does not know. It looks for their interfaces only at its start, and

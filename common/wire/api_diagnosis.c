@@ -178,16 +178,68 @@ RECORD(rec_netns_findings, struct netns_findings, "namespace findings", NULL,
 		check_ip_address,
 		"of a socket that listens elsewhere; unset: it is bound to another link"));
 
-/* --- netns.probe -------------------------------------------------------------------------- */
+/* --- netns.ask and netns.askNode ---------------------------------------------------------- */
 
-RECORD(rec_netns_probe, struct netns_probe, "probe", NULL,
-	"which addresses a link asks other hosts for",
-	REC_INT(struct netns_probe, ifindex, "ifIndex", REC_REQUIRED, 1, INT32_MAX,
-		"of the link in the namespace"),
-	REC_STRLIST(struct netns_probe, addresses, "addresses", REC_OPTIONAL,
-		MAX_LINK_ADDRESSES, check_ip_prefix, "the link's own"),
-	REC_BOOL(struct netns_probe, spares_stack, "sparesStack", REC_OPTIONAL,
-		"ask no host if a packet socket receives all frames of the link"));
+static int check_host_address(const char *text, struct err *err)
+{
+	return (strchr(text, '/') ? check_ip_prefix : check_ip_address)(text, err);
+}
+
+static const char *const probe_kind_names[] = {[PROBE_ADDRESS] = "probe",
+	[PROBE_QUESTION] = "question",
+	[PROBE_ANNOUNCEMENT] = "announcement",
+	NULL};
+static RECORD(rec_probe_packet, struct probe_packet, "packet", NULL,
+	"of ARP or neighbor discovery",
+	REC_ENUM(struct probe_packet, kind, "kind", REC_REQUIRED, enum probe_kind,
+		probe_kind_names,
+		"a probe is from no address of the claim, and a question from the link's address"),
+	REC_STR(struct probe_packet, address, "address", REC_REQUIRED, 0, check_host_address,
+		"that is asked for or announced"),
+	REC_STR(struct probe_packet, mac, "mac", REC_OPTIONAL, MAX_MAC, NULL,
+		"of the host that is asked; unset: all hosts are"));
+
+RECORD(rec_netns_ask, struct netns_ask, "packets", NULL, "what a link sends",
+	REC_INT(struct netns_ask, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the link in the namespace; unset: it is found by its name"),
+	REC_STR(struct netns_ask, if_name, "ifName", REC_OPTIONAL, 0, check_kernel_if_name,
+		"of the link"),
+	REC_RECS(struct netns_ask, packets, "packets", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		struct probe_packet, &rec_probe_packet, "each is sent once"),
+	REC_INT(struct netns_ask, listen_ms, "listenMilliseconds", REC_OPTIONAL, 0,
+		MAX_PROBE_LISTEN_MS, "how long a missing answer is waited for"),
+	REC_BOOL(struct netns_ask, shares_mac, "sharesMAC", REC_OPTIONAL,
+		"the link has the MAC address of its parent, which therefore gets the answers to an ARP probe"),
+	REC_BOOL(struct netns_ask, spares_siblings, "sparesSiblings", REC_OPTIONAL,
+		"the parent of a macvlan sends the ARP probes, so that its other macvlans get no copy"),
+	REC_BOOL(struct netns_ask, spares_stack, "sparesStack", REC_OPTIONAL,
+		"send nothing if a packet socket receives all frames of the link"),
+	REC_BOOL(struct netns_ask, trusts_entries, "trustsEntries", REC_OPTIONAL,
+		"without packet sockets, a neighbor entry of the node counts as an answer"));
+
+RECORD(rec_netns_answers, struct netns_answers, "answers", NULL, "the hosts that have answered",
+	REC_STRMAP(struct netns_answers, answers, "answers", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_host_address, "address -> MAC address of the host that has it"),
+	REC_STRLIST(struct netns_answers, unasked, "unasked", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_host_address, "the addresses whose packets the link cannot send"),
+	REASON(struct netns_answers, why_unasked, "cause",
+		"why the link has no packet sockets"),
+	REC_INT(struct netns_answers, n_sent, "sent", REC_OPTIONAL, 0, MAX_LINK_ADDRESSES,
+		"the number of packets"),
+	REC_INT(struct netns_answers, listened_ms, "listenedMilliseconds", REC_OPTIONAL, 0,
+		INT32_MAX, "since the last packet"),
+	REC_BOOL(struct netns_answers, has_stack, "stack", REC_OPTIONAL,
+		"a program reads all frames of the link, so nothing was sent"));
+
+bool probe_awaits_answer(const struct netns_ask *request, const struct netns_answers *found)
+{
+	LIST_FOR_EACH (const struct probe_packet, packet, &request->packets)
+		if (packet->kind.v != PROBE_ANNOUNCEMENT &&
+			!strmap_get(&found->answers, packet->address) &&
+			!strlist_has(&found->unasked, packet->address))
+			return true;
+	return false;
+}
 
 /* --- netns.look --------------------------------------------------------------------------- */
 
@@ -200,16 +252,9 @@ RECORD(rec_netns_look, struct netns_look, "look", NULL,
 	REC_STRLIST(struct netns_look, addresses, "addresses", REC_OPTIONAL, MAX_LINK_ADDRESSES,
 		check_ip_prefix, "that netclaim has given the link"),
 	REC_RECS(struct netns_look, next_hops, "nextHops", REC_OPTIONAL, MAX_NEXT_HOPS,
-		struct next_hop, &rec_next_hop,
-		"the routers and gateways to ask; one with a MAC address is asked by unicast"),
-	REC_BOOL(struct netns_look, asks_rivals, "rivals", REC_OPTIONAL,
-		"the link asks whether another host has one of the addresses"),
-	REC_BOOL(struct netns_look, shares_mac, "sharesMAC", REC_OPTIONAL,
-		"the link has the MAC address of its parent, which therefore gets the answers to an ARP probe"),
-	REC_BOOL(struct netns_look, spares_siblings, "sparesSiblings", REC_OPTIONAL,
-		"the parent of a macvlan sends the ARP probe, so that its other macvlans get no copy"),
-	REC_INT(struct netns_look, fresh_ms, "freshMilliseconds", REC_OPTIONAL, 0, INT32_MAX,
-		"a next hop is not asked if the kernel has heard from it within this time"),
+		struct next_hop, &rec_next_hop, "whose neighbor entries are read"),
+	REC_INT(struct netns_look, since_ms, "sinceMilliseconds", REC_OPTIONAL, 0, INT32_MAX,
+		"only what the kernel has learnt within this time counts"),
 	REC_SUB(struct netns_look, tables, "tables", REC_OPTIONAL, struct netns_verify,
 		&rec_netns_verify, "netclaim's nftables tables"));
 
@@ -221,33 +266,35 @@ RECORD(rec_look_findings, struct look_findings, "look findings", NULL, "the resu
 		"the link is a port of a bridge, bond or VRF in the pod"),
 	REC_BOOL(struct look_findings, has_xdp, "xdp", REC_OPTIONAL,
 		"the link has an XDP program"),
+	REC_BOOL(struct look_findings, can_ask, "canAsk", REC_OPTIONAL,
+		"the link can send ARP or neighbor discovery"),
 	REC_BOOL(struct look_findings, lacks_address, "lacksAddress", REC_OPTIONAL,
 		"one of the addresses is not on the link"),
 	REC_BOOL(struct look_findings, lacks_table, "lacksTable", REC_OPTIONAL,
 		"one of the tables is missing"),
 	REC_RECS(struct look_findings, next_hops, "nextHops", REC_OPTIONAL, MAX_NEXT_HOPS,
-		struct next_hop, &rec_next_hop, "those that could be asked"),
-	REC_STRMAP(struct look_findings, rivals, "rivals", REC_OPTIONAL, MAX_LINK_ADDRESSES,
-		check_ip_prefix, "address -> MAC address of another host that has it"),
-	REC_INT(struct look_findings, n_probes, "probes", REC_OPTIONAL, 0,
-		MAX_LINK_ADDRESSES + MAX_NEXT_HOPS, "how many were sent"));
+		struct next_hop, &rec_next_hop,
+		"those that the kernel has confirmed, or has asked in vain"));
 
 /* --- device.inspect ----------------------------------------------------------------------- */
 
-#define MAX_ROUND 16
-
 RECORD(rec_device_inspect, struct device_inspect, "inspection", NULL,
-	"one round of checking a link in its pod",
+	"what is read of a link in its pod",
 	REC_SUB(struct device_inspect, allocation, "allocation", REC_REQUIRED,
 		struct device_alloc, &rec_device_alloc, "whose link is checked"),
 	REC_STR(struct device_inspect, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"its name in the pod"),
-	REC_INT(struct device_inspect, round, "round", REC_REQUIRED, 0, MAX_ROUND,
-		"0 only asks; the later ones read the answers"),
-	REC_BOOL(struct device_inspect, asks_rivals, "rivals", REC_OPTIONAL,
-		"the node asks whether another host has the link's addresses"),
-	REC_BOOL(struct device_inspect, announces, "announce", REC_OPTIONAL,
-		"the link announces its addresses instead of asking"),
+	REC_INT(struct device_inspect, confirmed_ms, "confirmedMilliseconds", REC_OPTIONAL, 0,
+		INT32_MAX,
+		"a next hop answers if the kernel has confirmed it within this time"),
+	REC_INT(struct device_inspect, failed_ms, "failedMilliseconds", REC_OPTIONAL, 0,
+		INT32_MAX, "it does not if the kernel has asked it in vain within this time"),
+	REC_BOOL(struct device_inspect, is_last, "last", REC_OPTIONAL,
+		"this reading follows the probes, and is judged"),
+	REC_BOOL(struct device_inspect, has_silence, "silence", REC_OPTIONAL,
+		"a next hop has not answered them, so the causes of that are looked for"),
+	REC_BOOL(struct device_inspect, reads_children, "children", REC_OPTIONAL,
+		"looks for the link's addresses on other programs' macvlans and ipvlans of its parent"),
 	REC_BOOL(struct device_inspect, has_new_mac, "newMAC", REC_OPTIONAL,
 		"the link first announces its MAC address, and forgets its neighbors"),
 	REC_STR(struct device_inspect, destination, "destination", REC_OPTIONAL, 0,
@@ -289,7 +336,7 @@ RECORD(rec_link_findings, struct link_findings, "findings", NULL,
 		"unset: the node has not asked it"),
 	REC_RECS(struct link_findings, next_hops, "nextHops", REC_OPTIONAL, MAX_NEXT_HOPS,
 		struct next_hop, &rec_next_hop,
-		"the router of each IP family and the gateways of the link's routes, if they were asked"),
+		"the router of each IP family and the gateways of the link's routes, unless they have static neighbor entries"),
 	REC_BOOL(struct link_findings, is_intercepted, "intercepted", REC_OPTIONAL,
 		"a next hop is silent, but a program in the pod may take its answers before the kernel reads them"),
 	REC_STR(struct link_findings, route_link, "routeLink", REC_OPTIONAL, REC_MAX_TEXT, NULL,
@@ -310,8 +357,10 @@ RECORD(rec_link_findings, struct link_findings, "findings", NULL,
 		"the link uses neither ARP nor neighbor discovery, so no host was asked"),
 	REC_BOOL(struct link_findings, has_xdp, "xdp", REC_OPTIONAL,
 		"the link has an XDP program"),
-	REC_BOOL(struct link_findings, is_asked_by_node, "askedByNode", REC_OPTIONAL,
-		"the node is in the subnet of each address, and has asked other hosts for it"),
+	REC_INT(struct link_findings, node_ifindex, "nodeIfIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the node's link in the router's subnet; unset: the node does not ask the router"),
+	REASON(struct link_findings, router_unasked, "routerNotChecked",
+		"why the router could not be asked"),
 	REASON(struct link_findings, unasked, "rivalsNotChecked",
 		"why other hosts could not be asked for all addresses"),
 	REC_SUB(struct link_findings, ways, "ways", REC_OPTIONAL, struct connection_ways,

@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * What is observed in a running pod: the records of device.inspect, netns.inspect, netns.probe and netns.look. The
- * method diagnose returns the first three. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
+ * What is observed in a running pod: the records of device.inspect, netns.inspect, netns.ask and netns.look. The
+ * method diagnose returns the first two, with the answers. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
  */
 
 #include "common/wire/api_manager.h"
@@ -96,14 +96,35 @@ struct netns_findings {
 	char *listener_address;
 };
 
-/* --- netns.probe -------------------------------------------------------------------------- */
+/* --- netns.ask and netns.askNode ---------------------------------------------------------- */
 
-#define PROBE_LISTEN_MS 250
-struct netns_probe {
-	struct rec_int ifindex;
-	struct strlist addresses;
-	struct rec_bool spares_stack;
+enum probe_kind {
+	PROBE_ADDRESS, /* whether a host has the address; it is sent from no address of the claim */
+	PROBE_QUESTION, /* the same from the link's address, so the host learns of the link */
+	PROBE_ANNOUNCEMENT, /* that the link has the address */
 };
+struct probe_packet {
+	struct REC_ENUM_OF(enum probe_kind) kind;
+	char *address, *mac;
+};
+#define PROBE_LISTEN_MS     250
+#define MAX_PROBE_LISTEN_MS 1000
+struct netns_ask {
+	struct rec_int ifindex;
+	const char *if_name;
+	struct REC_LIST(struct probe_packet) packets;
+	struct rec_int listen_ms;
+	struct rec_bool shares_mac, spares_siblings, spares_stack, trusts_entries;
+};
+struct netns_answers {
+	struct strmap answers;
+	struct strlist unasked;
+	char *why_unasked;
+	struct rec_int n_sent, listened_ms;
+	struct rec_bool has_stack;
+};
+/* Whether a packet that was sent still lacks its answer. */
+bool probe_awaits_answer(const struct netns_ask *request, const struct netns_answers *found);
 
 /* --- netns.look --------------------------------------------------------------------------- */
 
@@ -113,26 +134,23 @@ struct netns_look {
 	const char *if_name;
 	struct strlist addresses;
 	struct next_hops next_hops;
-	struct rec_bool asks_rivals, shares_mac, spares_siblings;
-	struct rec_int fresh_ms;
+	struct rec_int since_ms;
 	struct netns_verify *tables;
 };
 struct look_findings {
-	struct rec_bool is_up, has_carrier, is_port, has_xdp;
+	struct rec_bool is_up, has_carrier, is_port, has_xdp, can_ask;
 	struct rec_bool lacks_address, lacks_table;
 	struct next_hops next_hops;
-	struct strmap rivals;
-	struct rec_int n_probes;
 };
 
 /* --- device.inspect ----------------------------------------------------------------------- */
 
-/* One round of checking a link in a running pod (statd/upkeep/inspection.h). */
+/* Reads a link in a running pod (statd/upkeep/inspection.h). */
 struct device_inspect {
 	struct device_alloc *allocation;
 	const char *if_name;
-	struct rec_int round;
-	struct rec_bool asks_rivals, announces, has_new_mac;
+	struct rec_int confirmed_ms, failed_ms;
+	struct rec_bool is_last, has_silence, reads_children, has_new_mac;
 	const char *destination;
 	struct connection *connection;
 	struct device_attach *description;
@@ -144,8 +162,8 @@ struct link_findings {
 	struct rec_int mtu, ifindex;
 	struct strlist addresses;
 	struct strmap rivals;
-	struct rec_bool is_asked_by_node;
-	char *unasked;
+	char *unasked, *router_unasked;
+	struct rec_int node_ifindex;
 	char *other_subnet, *router, *router_mac;
 	struct rec_bool router_answers, router_answers_node;
 	struct next_hops next_hops;

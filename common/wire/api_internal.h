@@ -45,7 +45,7 @@ extern const struct rec_desc rec_manager_hello, rec_manager_hello_result, rec_po
 	rec_device_ask_result, rec_counters,
 	rec_device_count, rec_device_count_result;
 /* api_diagnosis.c */
-extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_probe,
+extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_ask, rec_netns_answers,
 	rec_netns_look, rec_look_findings;
 /* api_netns.c */
 extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,

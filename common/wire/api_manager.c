@@ -338,7 +338,12 @@ RECORD(rec_device_ask, struct device_ask, "question", NULL,
 		"what the kernel remembers does not count"),
 	REC_BOOL(struct device_ask, reads_children, "children", REC_OPTIONAL,
 		"also looks for the addresses on other programs' macvlans and ipvlans of the link that asks"),
-	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL, "nothing more is sent"),
+	REC_BOOL(struct device_ask, sends, "send", REC_OPTIONAL,
+		"otherwise the round only reads"),
+	REC_BOOL(struct device_ask, is_last, "last", REC_OPTIONAL,
+		"nothing more is listened to"),
+	REC_STRLIST(struct device_ask, cached, "cached", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix, "of the first round's result"),
 	REC_SUB(struct device_ask, allocation, "allocation", REC_OPTIONAL, struct device_alloc,
 		&rec_device_alloc,
 		"whose uplink asks for addresses outside the node's subnets"),
@@ -355,8 +360,11 @@ RECORD(rec_device_ask_result, struct device_ask_result, "answers", NULL,
 		"address -> MAC address of the host that has it"),
 	REC_STR(struct device_ask_result, no_carrier, "noCarrier", REC_OPTIONAL, REC_MAX_TEXT,
 		NULL, "a link that could not ask"),
-	REC_BOOL(struct device_ask_result, has_stack, "stack", REC_OPTIONAL,
-		"a program reads all frames of the link, so no host was asked (netns.probe)"));
+	REC_STRLIST(struct device_ask_result, cached, "cached", REC_OPTIONAL,
+		MAX_LINK_ADDRESSES, check_ip_prefix,
+		"addresses that the node cannot ask for without changing a neighbor entry"),
+	REC_INT(struct device_ask_result, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the node's link that has these entries"));
 
 /* --- device.count ------------------------------------------------------------------------- */
 

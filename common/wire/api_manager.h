@@ -239,17 +239,21 @@ struct device_survey_result {
 struct device_ask {
 	struct strlist addresses;
 	struct rec_bool is_first;       /* what the kernel remembers does not count */
-	struct rec_bool is_last;        /* nothing more is sent */
+	struct rec_bool sends;          /* otherwise the round only reads */
+	struct rec_bool is_last;        /* nothing more is listened to */
 	struct rec_bool reads_children; /* see link_ask_children() */
 	struct device_alloc *
 		allocation; /* device.ask: its uplink asks for what is in no subnet of the node; may be NULL */
-	const char *if_name; /* device.solicit: the link that asks */
-	struct strmap hosts; /* address -> MAC address, for those that are asked by unicast */
+	const char *if_name;   /* device.solicit: the link that asks */
+	struct strmap hosts;   /* address -> MAC address, for those that are asked by unicast */
+	struct strlist cached; /* of the first round's result */
 };
 struct device_ask_result {
-	struct strmap answers;     /* address -> MAC address of the host that has it */
-	char *no_carrier;          /* a link that could not ask; NULL: all could */
-	struct rec_bool has_stack; /* of netns.probe: a program reads all frames of the link */
+	struct strmap answers; /* address -> MAC address of the host that has it */
+	char *no_carrier;      /* a link that could not ask; NULL: all could */
+	/* The node cannot ask for these through its neighbor table without changing an entry that is in use. statd has netnsd ask. */
+	struct strlist cached;
+	struct rec_int ifindex; /* of the node's link that has these entries */
 };
 
 /* Traffic, as the pod sees it: RX is what it has received. */

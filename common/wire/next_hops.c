@@ -23,9 +23,7 @@ RECORD(rec_row_routers, struct row_routers, "routers", NULL,
 	REC_SUB(struct row_routers, problem, "problem", REC_OPTIONAL, struct problem,
 		&rec_problem, "that the silence of one of them is"),
 	REC_BOOL(struct row_routers, awaits_verdict, "awaitsVerdict", REC_OPTIONAL,
-		"the link has a change that no inspection has judged"),
-	REC_BOOL(struct row_routers, was_well, "wasWell", REC_OPTIONAL,
-		"there was no problem before a change, and no inspection has passed since"));
+		"the link has a change that no inspection has judged"));
 
 const struct next_hop *next_hop_find(const struct next_hops *hops, const char *address)
 {

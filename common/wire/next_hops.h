@@ -10,8 +10,9 @@
 struct next_hop {
 	char *address;
 	struct rec_bool is_router; /* of the link's network; otherwise only a route names it */
-	struct rec_bool answers;   /* in a row: it has answered at some time */
-	char *mac;                 /* of its last answer */
+	struct rec_bool
+		answers; /* unset: it was not asked; in a row: it has answered at some time */
+	char *mac;       /* of its last answer */
 	char *replaces; /* in a row: it has never answered, and has taken the place of this address, which had */
 };
 struct next_hops {
@@ -28,8 +29,6 @@ struct row_routers {
 		*problem; /* PROBLEM_ROUTER_SILENT or PROBLEM_ROUTER_LOST; NULL: neither */
 	struct rec_bool
 		awaits_verdict; /* the link has a change that no inspection has judged */
-	struct rec_bool
-		was_well; /* it had no such problem before a change, and no inspection has passed since */
 };
 extern const struct rec_desc rec_row_routers;
 

@@ -2,7 +2,6 @@
 #include "netnsd/inspect/pod_inspect.h"
 
 #include <errno.h>
-#include <linux/capability.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -44,18 +43,17 @@ static int review_transaction(void *ctx, struct buf *messages, struct err *err)
 }
 
 /* The jobs that set the tables also describe them. */
-static void compare_table(const struct ruleset *present, inside_job *job, const void *request,
+static void compare_table(const struct ruleset *present, inquiry_job *job, const void *request,
 	struct netns_findings *to)
 {
 	struct review review = {.present = present};
-	struct drops none = {0};
 	struct err err;
 	int rc;
 
 	if (!request)
 		return;
 	nft_divert_commits(review_transaction, &review);
-	rc = job(request, &none, &err);
+	rc = job(request, NULL, &err);
 	if (rc < 0 && review.found.n == 0)
 		str_replace(&to->unread_ruleset, err.message);
 	LIST_FOR_EACH (const struct difference, difference, &review.found) {
@@ -242,8 +240,7 @@ static int inspect_nftables(
 	return 0;
 }
 
-/* Without CAP_SYS_ADMIN the child cannot leave the namespace. The kernel wants CAP_NET_ADMIN even to list nftables. */
-int pod_inspect(const void *ctx, void *result, struct err *err)
+int pod_inspect(const void *ctx, void *result, struct err *err UNUSED)
 {
 	const struct pod_inspection *k = ctx;
 	const struct netns_inspect *r = k->request;
@@ -251,8 +248,6 @@ int pod_inspect(const void *ctx, void *result, struct err *err)
 	struct err why;
 	char byte;
 
-	if (inside_keep_capabilities(1u << CAP_NET_ADMIN, err) < 0)
-		return -1;
 	if (r->sysctls)
 		sysctls_compare(k->sysctl_dir_fd, r->sysctls, &to->differences);
 	if (inspect_nftables(r, to, &why) < 0)

@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * Calls that only observe a pod. They may take a while, and no pod's start must wait for them, so netnsd serves other
- * calls while their child (inside.h) runs.
+ * The children of netnsd. Each enters a namespace, closes the descriptors that it has inherited, and drops all capabilities
+ * but CAP_NET_ADMIN, before it reads anything. So no byte of a pod is parsed with CAP_SYS_ADMIN, or beside the connection to statd.
  */
 
 #include "common/wire/rpc.h"
@@ -16,6 +16,26 @@ struct inquiries {
 /* Runs in the child. result is of the method's type, and zeroed. */
 typedef int inquiry_job(const void *ctx, void *result, struct err *err);
 
-/* Answers the call with the job's result. It is refused if max_running calls of its method are under way. */
+#define INQUIRY_MAX_FDS 2
+
+struct inquiry_order {
+	int netns_fd;
+	inquiry_job *job;
+	const void *ctx;
+	int fds[INQUIRY_MAX_FDS]; /* that the job needs; 0 or -1: none */
+	bool is_unprivileged;     /* the job does not need CAP_NET_ADMIN */
+	/* Opens sockets that need more capabilities, and reads nothing. It is called in the node's namespace, and then inside.
+	 * May be NULL. */
+	void (*open)(const void *ctx, bool is_inside);
+};
+
+/* For a call that only observes: netnsd serves other calls until the job has answered this one. The call is refused if
+ * max_running calls of its method are under way. */
 void inquiry_start(struct inquiries *all, struct rpc_call *call, unsigned max_running,
-	int netns_fd, inquiry_job *job, const void *ctx);
+	const struct inquiry_order *order);
+/* For a change: blocks until the call is answered, so that changes are made in the order of their calls. */
+void inquiry_run(struct rpc_call *call, const struct inquiry_order *order);
+/* For a job that no longer needs CAP_NET_ADMIN. */
+int inquiry_drop_privileges(struct err *err);
+/* Reaps children that have exited. No function above waits for that, because an exit takes the kernel as long as the work. */
+void inquiry_reap(void);

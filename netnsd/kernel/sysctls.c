@@ -15,14 +15,7 @@
 #include <string.h>
 #include <sys/syscall.h>
 
-#include "netnsd/kernel/inside.h"
-
 #define MAX_TICK_MS 10 /* the kernel rounds the times of neighbors to its clock */
-
-struct sysctl_job {
-	int dir_fd;
-	const struct netns_sysctl *sysctls;
-};
 
 /* below net */
 static const struct {
@@ -154,7 +147,7 @@ static int refuse_setting(
 	return err_advise(err, CURE_OF_SETTING);
 }
 
-static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *err)
+int sysctls_write(const void *ctx, void *result UNUSED, struct err *err)
 {
 	const struct sysctl_job *job = ctx;
 
@@ -162,13 +155,6 @@ static int write_sysctls(const void *ctx, struct drops *ret UNUSED, struct err *
 		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
 			return refuse_setting(job, s, err);
 	return 0;
-}
-
-int sysctls_write(int netns_fd, int dir_fd, const struct netns_sysctl *sysctls, struct err *err)
-{
-	const struct sysctl_job job = {.dir_fd = dir_fd, .sysctls = sysctls};
-
-	return inside_run(API_NETNS_SYSCTL, netns_fd, write_sysctls, &job, NULL, err);
 }
 
 /* The kernel shows numbers and times in its own form. */

@@ -4,11 +4,15 @@
 /* The sysctls of an interface in a pod. dir_fd is the directory sys/net of procfs. */
 
 #include "common/wire/api_diagnosis.h"
+#include "netnsd/kernel/inquiry.h"
 
-/* Has a child (inside.h) write the settings in order, except those that already have the value. Stops at the first
+struct sysctl_job {
+	int dir_fd;
+	const struct netns_sysctl *sysctls;
+};
+/* For a struct sysctl_job: writes the settings in order, except those that already have the value. Stops at the first
  * failure, whose message names the setting. */
-int sysctls_write(
-	int netns_fd, int dir_fd, const struct netns_sysctl *sysctls, struct err *err);
+inquiry_job sysctls_write;
 
 /* For a process in the pod's namespace. A setting that the interface does not have is no difference. */
 void sysctls_compare(int dir_fd, const struct netns_sysctl *sysctls, struct differences *to);

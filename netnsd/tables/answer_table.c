@@ -265,7 +265,7 @@ static int commit_table(struct answer_rules *r, const struct strmap *links, stru
 	return -1;
 }
 
-int answer_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+int answer_table_set(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct udp_answers *wanted = request;
 	struct nft nft;

@@ -7,6 +7,7 @@
  * A check of the MAC address alone is possible in a bridge, so with that a guest has its network.
  */
 #include <net/if.h> /* before the kernel's header, which then leaves out its own flags */
+#include <netinet/in.h>
 
 #include <linux/netfilter_bridge.h>
 

@@ -362,7 +362,7 @@ static void add_direction(
 		add_own_addresses(nft, d, &request->addresses);
 }
 
-int filter_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+int filter_table_set(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct netns_filter *r = request;
 	struct nft nft;

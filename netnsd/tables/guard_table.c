@@ -521,7 +521,7 @@ static int add_chains(struct guard *g, const struct netns_guard *r, struct err *
 	return 0;
 }
 
-int guard_table_set(const void *request, struct drops *ret UNUSED, struct err *err)
+int guard_table_set(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct netns_guard *r = request;
 	struct guard g = {0};

@@ -3,7 +3,7 @@
 
 /*
  * Replaces one table of nftables in the namespace of this process, in one transaction. libnftnl builds
- * the messages. Only for a child of netnsd (inside.h): the functions may block, and the socket stays
+ * the messages. Only for a child of netnsd (inquiry.h): the functions may block, and the socket stays
  * open until the process ends, because closing it waits until the kernel has freed the old table.
  *
  *	nft_begin() ─▶ nft_add_table() ─▶ chains, sets and rules ─▶ nft_commit()

@@ -3,19 +3,20 @@
 
 /*
  * The tables of nftables in a pod. A device can have three, all named netclaim-<link>. The
- * functions are jobs for a child in the pod's namespace (inside.h). Each call replaces its table's
+ * functions are jobs for a child in the pod's namespace (inquiry.h). Each call replaces its table's
  * rules, or removes the table if the request asks for nothing.
  */
 
-#include "netnsd/kernel/inside.h"
+#include "common/wire/api_netns.h"
+#include "netnsd/kernel/inquiry.h"
 
 /* Family inet: which connections are allowed. The request is a struct netns_filter. The links need
  * not exist yet. */
-inside_job filter_table_set;
+inquiry_job filter_table_set;
 
 /* Family netdev: which frames a link may send. The request is a struct netns_guard. The kernel may
  * remove the chains with the link. */
-inside_job guard_table_set;
+inquiry_job guard_table_set;
 /* Only a table for antiSpoofing has these chains. The first has the same name in all releases. The second is renamed
  * when the rules change, like ANSWER_TABLE_CHAIN below. */
 #define GUARD_ARP_CHAIN   "arp-sender"
@@ -29,11 +30,11 @@ int bridged_table_set(
 
 /* Family inet, named netclaim, for all devices of the pod: the source and the link of answers. The request is a
  * struct udp_answers. The sets keep their flows. */
-inside_job answer_table_set;
+inquiry_job answer_table_set;
 /* A chain that this table always has. A release that changes the table's rules renames the chain, so that netns.verify finds
  * the tables of earlier releases, and statd sets them again. */
 #define ANSWER_TABLE_CHAIN "corrected"
 /* The name of the set of the clients that have called this address. The caller frees it. */
 char *answer_set_name(const char *address);
 /* For a struct netns_verify. ERR_NOT_FOUND: a table is missing. ERR_CONFLICT: one has the rules of an earlier release. */
-inside_job tables_verify;
+inquiry_job tables_verify;

@@ -35,7 +35,7 @@ static bool has_link(const char *if_name)
 	       nl_link_get(&nl, if_name, &link, &ignored) == 0;
 }
 
-int tables_verify(const void *request, struct drops *ret UNUSED, struct err *err)
+int tables_verify(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct netns_verify *r = request;
 	struct nft filter, guard, answers;

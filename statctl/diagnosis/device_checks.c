@@ -379,6 +379,9 @@ static void check_router(const struct diagnosis *d)
 	else if (!f->router)
 		report_unchecked(d->report, "router",
 			"%s, so nothing shows that the pod's frames reach other hosts", none);
+	else if (f->router_unasked)
+		report_unchecked(d->report, "router", "%s was not asked, because %s", f->router,
+			f->router_unasked);
 	else if (!f->router_answers.set)
 		report_unchecked(d->report, "router",
 			"%s has a static neighbor entry, so the pod does not ask it",

@@ -8,6 +8,7 @@
 #include "common/base/file.h"
 #include "common/base/text_file.h"
 #include "common/record/check.h"
+#include "statd/addresses/pool_subnets.h"
 
 #define FILE_MODE 0644
 #define MAX_BYTES (256u << 10)
@@ -23,7 +24,11 @@ static RECORD(rec_entry, struct known_router, "router", NULL, "a router or gatew
 		check_ip_address, "of the router"),
 	REC_STR(struct known_router, replaces, "replaces", REC_OPTIONAL, MAX_TEXT,
 		check_ip_address,
-		"the address that had answered before this one took its place"));
+		"the address that had answered before this one took its place"),
+	REC_BOOL(struct known_router, is_router, "router", REC_OPTIONAL,
+		"it is the network's router"),
+	REC_BOOL(struct known_router, is_mistake, "mistake", REC_OPTIONAL,
+		"it is silent, although the address that it replaces answers"));
 
 static RECORD(rec_list, struct known_routers, "routers", NULL, "the list",
 	REC_RECS(struct known_routers, entries, "routers", REC_OPTIONAL, MAX_KNOWN_ROUTERS,
@@ -54,34 +59,84 @@ const struct known_router *known_routers_find(
 	return at < list->entries.n ? &list->entries.v[at] : NULL;
 }
 
+static bool is_precious(const struct known_router *entry)
+{
+	return entry->is_router.v || entry->is_mistake.v;
+}
+
+/* Returns the index for a new entry: the end of the list, another entry's, or SIZE_MAX. */
+static size_t find_place(const struct known_routers *list, const struct known_router *entry)
+{
+	size_t n_of_pool = 0, spare = SIZE_MAX;
+
+	for (size_t i = 0; i < list->entries.n; i++) {
+		if (!str_equal(list->entries.v[i].pool, entry->pool))
+			continue;
+		n_of_pool++;
+		if (is_precious(entry) && !is_precious(&list->entries.v[i]))
+			spare = i;
+	}
+	return list->entries.n < MAX_KNOWN_ROUTERS && n_of_pool < MAX_POOL_ROUTERS
+		       ? list->entries.n
+		       : spare;
+}
+
 bool known_routers_set(struct known_routers *list, const struct known_router *entry)
 {
-	const size_t at = index_of(list, entry);
-	struct known_router copy;
-	size_t n_of_pool = 0;
+	size_t at = index_of(list, entry);
 
-	if (at < list->entries.n) {
-		if (rec_equal(&rec_entry, &list->entries.v[at], entry))
-			return false;
-		rec_fini(&rec_entry, &list->entries.v[at]);
-		rec_copy(&rec_entry, &list->entries.v[at], entry);
-		return true;
-	}
-	LIST_FOR_EACH (const struct known_router, other, &list->entries)
-		n_of_pool += str_equal(other->pool, entry->pool);
-	if (list->entries.n == MAX_KNOWN_ROUTERS || n_of_pool == MAX_POOL_ROUTERS)
+	if (at == list->entries.n)
+		at = find_place(list, entry);
+	if (at == SIZE_MAX ||
+		(at < list->entries.n && rec_equal(&rec_entry, &list->entries.v[at], entry)))
 		return false;
-	rec_copy(&rec_entry, &copy, entry);
-	LIST_ADD(&list->entries, copy);
+	if (at == list->entries.n)
+		LIST_ADD(&list->entries, (struct known_router){0});
+	rec_fini(&rec_entry, &list->entries.v[at]);
+	rec_copy(&rec_entry, &list->entries.v[at], entry);
 	return true;
 }
 
-void known_routers_keep(struct known_routers *list, const struct pool_list *pools)
+static bool routes_have_gateway(
+	const struct route_option *routes, size_t n, const struct ip_prefix *address)
+{
+	ARRAY_FOR_EACH (const struct route_option, route, routes, n)
+		if (route->gateway && ip_address_equal(&route->gateway->prefix, address))
+			return true;
+	return false;
+}
+
+/* A claim may choose any address pool. */
+static bool names_next_hop(
+	const struct node_config_spec *spec, const struct pool *pool, const char *text)
+{
+	const struct ip_prefix address = ip_prefix_from(text);
+	const struct device_config *parameters = pool->parameters;
+
+	for (size_t i = 0; i < pool->gateways.n; i++) {
+		const struct ip_prefix gateway = ip_prefix_from(pool->gateways.v[i]);
+
+		if (ip_address_equal(&gateway, &address))
+			return true;
+	}
+	LIST_FOR_EACH (const struct address_pool, source, &spec->address_pools.pools)
+		if (pool_has_gateway(source, &address) ||
+			routes_have_gateway(source->routes.v, source->routes.n, &address))
+			return true;
+	return parameters &&
+	       routes_have_gateway(parameters->routes.v, parameters->routes.n, &address);
+}
+
+void known_routers_keep(struct known_routers *list, const struct node_config_spec *spec)
 {
 	size_t n = 0;
 
 	LIST_FOR_EACH (struct known_router, entry, &list->entries) {
-		if (pool_find(pools, entry->pool))
+		const struct pool *pool = pool_find(&spec->pools, entry->pool);
+
+		if (pool && entry->is_mistake.v && !names_next_hop(spec, pool, entry->address))
+			entry->is_mistake = (struct rec_bool){0};
+		if (pool)
 			list->entries.v[n++] = *entry;
 		else
 			rec_fini(&rec_entry, entry);

@@ -68,7 +68,10 @@ struct goals {
 	struct lane lanes[MANAGERS_MAX];
 	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
 	struct retries retries;
-	struct inspection *inspections;
+	struct inspection *inspections; /* by the key of a row */
+	/* Pools with a change whose pods have ended before its verdict, and the end of that wait: upkeep/inspection.c. */
+	struct strlist unjudged;
+	struct retry unjudged_alarm;
 	struct upkeep *upkeeps; /* by the key of a row: upkeep/restore.c */
 	struct retry lease_alarm; /* runs while nothing renews a lease: renewals.c */
 	struct retry lease_end_alarm; /* at the end of the first lease */
@@ -79,6 +82,8 @@ struct watch {
 	struct watched *all;   /* by the key of their rows */
 	struct watched *queue; /* in the order of their next looks */
 	struct retry alarm;
+	struct retry turn_alarm; /* once in the interval, for the routers */
+	unsigned n_turns;
 	struct table_watch *rows;
 	struct known_routers known;
 	bool has_read_status;       /* known has the routers of the NodeConfig's status */
@@ -140,6 +145,7 @@ struct statd {
 	struct slice_sink *sink; /* NULL: the API server has not answered yet */
 	struct goals goals;
 	struct watch watch;
+	struct probe_port *probe_ports; /* probes/ports.h */
 	struct records records;
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;

@@ -97,6 +97,8 @@ void goal_drop_allocations(struct goal *g)
 		free(a->key);
 		free(a->search.doubt);
 		free(a->declined);
+		strlist_fini(&a->cached);
+		strmap_fini(&a->heard);
 		strlist_fini(&a->lost.addresses);
 	}
 	free(take_ptr(g->allocations.v));

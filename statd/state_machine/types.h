@@ -60,6 +60,8 @@ struct address_search {
 	uint32_t asked;      /* a bit for each address that other hosts are asked for */
 	unsigned round, n_skipped;
 	enum search_pace pace;
+	bool asks_netnsd;            /* the manager has done its part of this round */
+	bool is_unsent;              /* a round had no carrier */
 	struct address_doubt *doubt; /* NULL: no answer is being checked */
 };
 
@@ -74,6 +76,14 @@ struct allocation {
 	uint64_t wait_ms;         /* since when it waits: for its link, or an unfinished call */
 	enum link_wait waits_for; /* by the last probe */
 	struct address_search search;
+	/* of the rounds for its present addresses */
+	struct strlist cached; /* as in struct device_ask_result */
+	struct rec_int cached_ifindex;
+	struct strmap heard; /* the answers so far */
+	/* packets that its port's budget has granted it, and from when on */
+	int budget; /* enum port_budget */
+	unsigned n_granted;
+	uint64_t granted_ms;
 	char *declined; /* a new lease's address that is in use, for the next STEP_RENEW */
 	struct rec_int filter_value; /* that the call under way gives its row */
 	struct lost_addresses lost;  /* by STEP_FIND_LOST */

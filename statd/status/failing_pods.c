@@ -18,11 +18,8 @@
 /* The caller frees the result. */
 static char *parent_of(const struct alloc_row *row)
 {
-	static const char *const attributes[] = {"parentIfName", "pfName"};
-	char *name = NULL;
+	char *name = row->prepared ? device_parent_name(row->prepared) : NULL;
 
-	for (size_t i = 0; i < ARRAY_SIZE(attributes) && !name && row->prepared; i++)
-		name = packed_text(row->prepared->attributes, attributes[i], "string");
 	return name ? name : xstrdup("");
 }
 

@@ -86,7 +86,7 @@ static void judge_known_routers(struct statd *s, struct verdict *ret)
 		known_routers_decode(&s->watch.known, json_object_get(accepted, CONDITION_ROUTERS), &err) < 0)
 		LOG(WARN, FIELDS(F("err", err.message)), "ignoring " CONDITION_ROUTERS " of the NodeConfig's status");
 	s->watch.has_read_status = true;
-	known_routers_keep(&s->watch.known, &s->config.spec.pools);
+	known_routers_keep(&s->watch.known, &s->config.spec);
 	ret->routers = known_routers_encode(&s->watch.known);
 }
 

@@ -49,35 +49,40 @@ bool pods_await_judgement(struct statd *s)
 	return inspections_judge_a_change(s);
 }
 
-/* NULL if it is not; the caller frees the result. A pod that has the gateway's address answers the probes of all other pods,
- * so only its own node can report that mistake. */
-static char *why_cut_off(const struct statd *s, const struct alloc_row *row)
+/* NULL if the pool has none; the caller frees the result. */
+static char *describe_mistake(const struct statd *s, const struct pool *pool)
 {
-	const struct problem *problem = routers_problem_of_change(row);
-
-	if (problem)
-		return xstrdup(problem->message);
-	return row_has_running_pod(row) ? row_has_gateways_address(&s->config.spec, row) : NULL;
+	LIST_FOR_EACH (const struct known_router, entry, &s->watch.known.entries)
+		if (entry->is_mistake.v && entry->replaces &&
+			str_equal(entry->pool, pool->name))
+			return routers_describe_replacement(
+				"gateway", entry->address, entry->replaces);
+	return NULL;
 }
 
+/* A pod that has the gateway's address answers the probes of all other pods, so only its own node can report that mistake. */
 static void judge_pool(const struct statd *s, const struct pool *pool, struct lacks *to)
 {
-	cleanup_free char *first = NULL, *count = NULL;
+	cleanup_free char *cause = describe_mistake(s, pool), *count = NULL;
+	const bool has_mistake = cause != NULL;
 	size_t n = 0;
 
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		cleanup_free char *why =
-			str_equal(row->logical_pool, pool->name) ? why_cut_off(s, row) : NULL;
+		cleanup_free char *why = NULL;
 
-		if (why && n++ == 0)
-			first = take_ptr(why);
+		if (!str_equal(row->logical_pool, pool->name) || !row_has_running_pod(row))
+			continue;
+		why = row_has_gateways_address(&s->config.spec, row);
+		n += why || (has_mistake && row->routers && row->routers->problem);
+		if (!cause)
+			cause = take_ptr(why);
 	}
-	if (!first)
+	if (!cause)
 		return;
-	count = xasprintf("%zu", n);
+	count = xasprintf("%zu", MAX(n, 1));
 	(void)lacks_add(to, LACK_CUT_OFF, pool->name, count,
-		"%s has %zu pod%s that a change has left without a router: %s",
-		pool_title_by_name(&s->config.spec.pools, pool->name).s, n, plural(n), first);
+		"%s has pods that a change has left without a router: %s",
+		pool_title_by_name(&s->config.spec.pools, pool->name).s, cause);
 }
 
 void judge_cut_off_pods(const struct statd *s, struct lacks *to)

@@ -376,7 +376,7 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			.put = put_failing_pods},
 		{{"netclaim_watch_looks_total", METRIC_COUNTER, {0}, "Looks of the watch at an attached device."},
 			.value = (double)to->s->watch.n_looks},
-		{{"netclaim_watch_probes_total", METRIC_COUNTER, {0}, "ARP requests and neighbor solicitations that these looks have sent."},
+		{{"netclaim_watch_probes_total", METRIC_COUNTER, {0}, "Packets of ARP and neighbor discovery that netclaim has sent to check running pods."},
 			.value = (double)to->s->watch.n_probes},
 		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with this fault."}, .put = put_faults},
 		{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},

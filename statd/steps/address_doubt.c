@@ -77,6 +77,10 @@ void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const c
 		add_witness(g, a, subnet, range.first);
 		add_witness(g, a, subnet, range.last);
 	}
+	/* a round must fit into the port's budget */
+	if (a->aim == AIM_KEEP || port_limits_starts(g->s, allocation_row(g, a)))
+		a->search.doubt->n_witnesses =
+			MIN(a->search.doubt->n_witnesses, BUDGET_MAX_SLOTS - 1);
 }
 
 /* With the length of the subnet, as a request has it. The caller frees it. */

@@ -13,7 +13,8 @@
  * If the node asks, and a taken address can be replaced, the prepare does not wait for silence. The kernel
  * goes on listening while the runtime makes the sandbox, and the attach begins with the last rounds.
  *
- * The link of a running pod cannot leave for a visit. netnsd sends its probes, from inside the pod.
+ * The link of a running pod cannot leave for a visit. netnsd sends its probes, from inside the pod. It also asks in place of
+ * the manager for an address that the node has a neighbor entry for, because the node's traffic may depend on that entry.
  */
 #include "statd/steps/steps.h"
 
@@ -26,10 +27,11 @@
 #include "statd/plan/claim_identity.h"
 
 #define N_ROUNDS          4
+#define SENDING_ROUNDS    2 /* the others only read */
 #define ROUNDS_OF_PREPARE 2 /* if the attach does the others */
 
 /* When each round begins. A host on a wire answers within a millisecond, so a taken address costs
- * little; the later rounds are for a lost packet and a busy host. */
+ * little; the second probe is for a lost packet, and the later rounds for a busy host. */
 static const uint64_t rounds_ms[][N_ROUNDS] = {
 	[PACE_USUAL] = {0, 2, 14, 32},
 	[PACE_SLOW] = {0, 2, 32, 128},
@@ -75,7 +77,7 @@ static bool attach_can_finish(const struct goal *g, const struct allocation *a)
 
 	return a->aim == AIM_PREPARED && g->now.step != STEP_ASK_ALONE &&
 	       !config_driver(row->config) && a->search.pace == PACE_USUAL &&
-	       !(a->due & DUE(STEP_ASK_ALONE)) &&
+	       !(a->due & DUE(STEP_ASK_ALONE)) && a->cached.n == 0 &&
 	       (!pool || (address_pool_has_ranges(pool) && !row_has_only_address(g->s, row)));
 }
 
@@ -256,6 +258,18 @@ static void wait_for_carrier(struct goal *g, struct allocation *a, const char *l
 	}
 }
 
+/* Spares the first inspection another probe. */
+static void note_silence(struct goal *g, struct allocation *a)
+{
+	const size_t n = config_interface(allocation_row(g, a)->config)->addresses.n;
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	row.is_probed.v = row.is_probed.set =
+		n > 0 && a->search.asked == (1u << n) - 1 && !a->search.is_unsent;
+	(void)allocation_put(g, a, &row);
+}
+
 static void end_rounds(struct goal *g, struct allocation *a)
 {
 	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
@@ -264,30 +278,19 @@ static void end_rounds(struct goal *g, struct allocation *a)
 				row_address_space(g->s, allocation_row(g, a)),
 				address_at(g, a, i), NULL);
 	store_probe(g, a, NULL);
+	note_silence(g, a);
 	if (allocation_row(g, a)->leased)
 		dhcp_use_lease(g, a);
 }
 
-static void on_answers(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result, int *fds UNUSED)
+static void take_round(struct goal *g, struct allocation *a)
 {
-	const struct device_ask_result *r = result;
 	int rc;
 
-	if (err) {
-		address_check_failed(g, a, err);
-		return;
-	}
-	/* a DHCP server has just answered, so the link works without reporting a carrier */
-	if (r->no_carrier && !asks_only_for_static(g, a) && !allocation_row(g, a)->leased) {
-		wait_for_carrier(g, a, r->no_carrier);
-		return;
-	}
 	if (a->search.round++ == 0)
 		a->wait_ms = now_ms();
-	rc = a->search.doubt
-		     ? address_doubt_judge(g, a, &r->answers, a->search.round == N_ROUNDS)
-		     : take_answers(g, a, &r->answers);
+	rc = a->search.doubt ? address_doubt_judge(g, a, &a->heard, a->search.round == N_ROUNDS)
+			     : take_answers(g, a, &a->heard);
 	if (rc < 0)
 		return;
 	if (rc > 0 && a->search.asked) {
@@ -302,39 +305,156 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 	}
 }
 
-/* A link that is down cannot ask, nor can a netnsd without CAP_NET_RAW. The node has asked already. */
-static void on_answers_in_pod(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result, int *fds)
+static void add_answers(struct allocation *a, const struct strmap *answers)
 {
-	if (err && err->kind != ERR_DEADLINE && peer_conn(&g->s->peers, PEER_NETNSD) &&
-		!a->search.doubt)
+	LIST_FOR_EACH (const struct strmap_entry, answer, answers)
+		strmap_set(&a->heard, answer->key, answer->value);
+}
+
+static void list_questions(
+	const struct goal *g, const struct allocation *a, struct device_ask *to)
+{
+	if (a->search.doubt)
+		address_doubt_ask(g, a, to);
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES && !a->search.doubt; i++)
+		if (is_asked(a, i))
+			strlist_add(&to->addresses, address_at(g, a, i));
+}
+
+/* A link that is down cannot ask, nor can a netnsd without CAP_NET_RAW. The node has asked already. */
+static void on_netnsd_answers(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct netns_answers *r = result;
+	const bool is_in_pod = a->aim == AIM_KEEP && g->now.step == STEP_ASK_ALONE;
+	const bool cannot_ask =
+		err ? err->kind != ERR_DEADLINE && peer_conn(&g->s->peers, PEER_NETNSD)
+		    : r->why_unasked != NULL;
+	struct err why;
+
+	if (is_in_pod && cannot_ask && !a->search.doubt) {
 		end_rounds(g, a);
+	} else if (err) {
+		address_check_failed(g, a, err);
+	} else if (is_in_pod && cannot_ask) {
+		(void)err_set(&why, ERR_UNAVAILABLE, "%s", r->why_unasked);
+		address_check_failed(g, a, &why);
+	} else {
+		add_answers(a, &r->answers);
+		take_round(g, a);
+	}
+}
+
+/* netnsd hears only the answers that come during its call. netns_fd is -1 for the node. */
+static void call_netnsd(struct goal *g, struct allocation *a, int netns_fd)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const uint64_t listen_ms =
+		MIN(rounds_ms[a->search.pace][N_ROUNDS - 1], PROBE_LISTEN_MS);
+	const bool is_on_node = netns_fd < 0;
+	struct netns_ask request = {
+		.ifindex = is_on_node ? a->cached_ifindex : row->link->ifindex,
+		.listen_ms = {is_on_node ? (int64_t)listen_ms : PROBE_LISTEN_MS, true},
+		.shares_mac = {!is_on_node && row->prepared->shares_mac.v, true},
+		.trusts_entries = {true, true}};
+	struct device_ask all = {0};
+
+	list_questions(g, a, &all);
+	for (size_t i = 0; i < all.addresses.n; i++) {
+		char *address = all.addresses.v[i];
+		const struct strmap_entry *host = LIST_FIND(&all.hosts, key, address);
+
+		if ((!is_on_node || strlist_has(&a->cached, address)) &&
+			!strmap_get(&a->heard, address))
+			LIST_ADD(&request.packets,
+				(struct probe_packet){
+					{is_on_node ? PROBE_QUESTION : PROBE_ADDRESS, true},
+					address, host ? host->value : NULL});
+	}
+	if (a->search.round < SENDING_ROUNDS && request.packets.n > 0)
+		goal_call(g, PEER_NETNSD, is_on_node ? API_NETNS_ASK_NODE : API_NETNS_ASK,
+			&request, is_on_node ? NULL : &netns_fd, on_netnsd_answers);
 	else
-		on_answers(g, a, err, result, fds);
+		take_round(g, a);
+	free(request.packets.v);
+	strlist_fini(&all.addresses);
+	strmap_fini(&all.hosts);
+}
+
+static void on_answers(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct device_ask_result *r = result;
+
+	if (err) {
+		address_check_failed(g, a, err);
+		return;
+	}
+	/* a DHCP server has just answered, so the link works without reporting a carrier */
+	if (r->no_carrier && !asks_only_for_static(g, a) && !allocation_row(g, a)->leased) {
+		wait_for_carrier(g, a, r->no_carrier);
+		return;
+	}
+	a->search.is_unsent |= r->no_carrier != NULL;
+	add_answers(a, &r->answers);
+	strlist_add_all(&a->cached, &r->cached);
+	if (r->ifindex.set)
+		a->cached_ifindex = r->ifindex;
+	a->search.asks_netnsd = a->cached.n > 0;
+	if (a->search.asks_netnsd)
+		goal_repeat_step(g);
+	else
+		take_round(g, a);
+}
+
+/* The probes of a running pod are sent unasked. */
+static bool begin_round(struct goal *g, struct allocation *a, unsigned n_packets)
+{
+	const unsigned round = a->search.round;
+	const uint64_t granted_ms = a->granted_ms;
+
+	if (round < SENDING_ROUNDS &&
+		!step_may_send(g, a, a->aim == AIM_KEEP ? BUDGET_UNASKED : BUDGET_ASKED,
+			n_packets, (SENDING_ROUNDS - 1 - round) * n_packets)) {
+		if (granted_ms !=
+			a->granted_ms) /* the hosts get their full time after this round */
+			a->wait_ms = a->granted_ms;
+		return false;
+	}
+	if (round == 0) {
+		strlist_fini(&a->cached);
+		strmap_fini(&a->heard);
+	}
+	return true;
 }
 
 static void call_ask(struct goal *g, struct allocation *a, enum api_method method,
 	struct device_ask request, const int *fds)
 {
 	const bool is_first = a->search.round == 0, is_last = a->search.round == N_ROUNDS - 1;
+	const bool sends = a->search.round < SENDING_ROUNDS;
 	const bool reads_children =
 		a->search.round == 1 && !a->search.doubt; /* once, while the hosts answer */
 
+	if (a->search.asks_netnsd) {
+		a->search.asks_netnsd = false;
+		lane_release(g);
+		call_netnsd(g, a, -1);
+		return;
+	}
 	request.reads_children = (struct rec_bool){reads_children, reads_children};
 	request.is_first = (struct rec_bool){is_first, is_first};
+	request.sends = (struct rec_bool){sends, sends};
 	request.is_last = (struct rec_bool){is_last, is_last};
-	if (a->search.doubt)
-		address_doubt_ask(g, a, &request);
-	for (size_t i = 0; i < MAX_LINK_ADDRESSES && !a->search.doubt; i++)
-		if (is_asked(a, i))
-			strlist_add(&request.addresses, address_at(g, a, i));
-	if (method == API_NETNS_PROBE)
-		goal_call(g, PEER_NETNSD, method,
-			&(struct netns_probe){.ifindex = allocation_row(g, a)->link->ifindex,
-				.addresses = request.addresses},
-			fds, on_answers_in_pod);
-	else
-		goal_call(g, allocation_manager(g, a), method, &request, fds, on_answers);
+	list_questions(g, a, &request);
+	if (begin_round(g, a, (unsigned)request.addresses.n)) {
+		request.cached = a->cached;
+		if (method == API_NETNS_ASK)
+			call_netnsd(g, a, fds[0]);
+		else
+			goal_call(
+				g, allocation_manager(g, a), method, &request, fds, on_answers);
+	}
 	strlist_fini(&request.addresses);
 	strmap_fini(&request.hosts);
 }
@@ -357,7 +477,7 @@ void step_ask_alone(struct goal *g, struct allocation *a)
 
 	allocation_fds(g, a, fds);
 	if (a->aim == AIM_KEEP)
-		call_ask(g, a, API_NETNS_PROBE, request, &fds[0]);
+		call_ask(g, a, API_NETNS_ASK, request, &fds[0]);
 	else
 		call_ask(g, a, API_DEVICE_ASK_ALONE, request, &fds[1]);
 }
@@ -365,7 +485,7 @@ void step_ask_alone(struct goal *g, struct allocation *a)
 /* The devices of a claim listen at the same time: each pause counts from the first round. */
 void step_listen(struct goal *g, struct allocation *a)
 {
-	const uint64_t waited_ms = now_ms() - a->wait_ms;
+	const uint64_t waited_ms = now_ms() - MIN(a->wait_ms, now_ms());
 	const uint64_t due_ms = rounds_ms[a->search.pace][a->search.round];
 
 	if (a->search.round == 0)

@@ -23,6 +23,7 @@
 #include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
+#include "statd/probes/probes.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 #include "statd/upkeep/routers.h"
@@ -286,18 +287,28 @@ void attach_take_up(struct goal *g, struct allocation *a, const struct device_at
 
 /* --- UPDATE ------------------------------------------------------------------------------- */
 
+static bool gets_leased_address(const struct alloc_row *row)
+{
+	return row->change && strlist_has(&row->change->paths, CHANGE_LEASE) &&
+	       !config_withholds_lease(row->config) && !row->is_bridged.v;
+}
+
 void attach_take_update(
 	struct goal *g, struct allocation *a, const struct device_attach_result *r)
 {
 	const struct alloc_row *row = allocation_row(g, a);
+	const bool announces = a->stage == LINK_IN_USE && gets_leased_address(row);
 
 	a->is_there = true;
 	/* The watch inspects after a complete change. One that the link has taken only in part stays in the row. */
-	if ((row->change && strlist_has(&row->change->paths, CHANGE_ROUTER)) ||
-		(r->outdated && routers_await_verdict(row)))
-		inspection_resume(g->s, a->key);
+	if (a->stage == LINK_IN_USE &&
+		((row->change && strlist_has(&row->change->paths, CHANGE_ROUTER)) ||
+			(r->outdated && routers_await_verdict(row))))
+		inspection_soon(g->s, a->key, INSPECT_OUTDATED);
 	take_answer(g, a, r, a->stage);
 	take_change(g, a, r);
+	if (announces)
+		probes_announce(g->s, a->key, URGENCY_NETWORK, false);
 }
 
 static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
@@ -312,13 +323,11 @@ static void on_updated(struct goal *g, struct allocation *a, const struct err *e
 		attach_take_update(g, a, result);
 }
 
-/* A link that the pod has set down stays down. The probe announces an address that returns. */
+/* A link that the pod has set down stays down. The probe announces the leased address of a new link. */
 void step_update(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const bool gets_address = row->change &&
-				  strlist_has(&row->change->paths, CHANGE_LEASE) &&
-				  !config_withholds_lease(row->config) && !row->is_bridged.v;
+	const bool gets_address = a->stage != LINK_IN_USE && gets_leased_address(row);
 	struct device_probe probe = {.if_name = row->pod_if_name};
 	struct device_attach request = attach_request(ATTACH_UPDATE);
 	struct err err;

@@ -165,7 +165,7 @@ void step_visit(struct goal *g, struct allocation *a)
 		goal_call(g, PEER_NETNSD, API_NETNS_CREATE, &nothing, NULL, on_namespace);
 	else if (dhcp_check(g->s, allocation_row(g, a), &err) < 0)
 		dhcp_failed(g, a, &err);
-	else
+	else if (a->aim == AIM_FREE || step_may_send(g, a, BUDGET_LEASE, 1, 0))
 		goal_call(g, PEER_NETNSD_DHCP, API_NETNS_CREATE, &nothing, NULL, on_namespace);
 }
 

@@ -148,6 +148,9 @@ void step_up(struct goal *g, struct allocation *a)
 	struct device_attach request = attach_request(ATTACH_BRING_UP);
 	struct err err;
 
+	if (!step_may_send(g, a, BUDGET_ANNOUNCE,
+		    (unsigned)config_interface(allocation_row(g, a)->config)->addresses.n, 0))
+		return;
 	/* the next statd must know that this link has come up without its address */
 	if (config_withholds_lease(allocation_row(g, a)->config) && goal_record(g, &err) < 0) {
 		attach_failed(g, a, &err, NULL);

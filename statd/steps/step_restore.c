@@ -13,6 +13,7 @@
 #include "common/base/log.h"
 #include "common/wire/api_diagnosis.h"
 #include "statd/allocations/addresses.h"
+#include "statd/probes/probes.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/restore.h"
 
@@ -107,7 +108,7 @@ void step_find_lost(struct goal *g, struct allocation *a)
 
 /* NULL: no other host has a lost address. */
 static const struct strmap_entry *find_rival(
-	const struct statd *s, const struct alloc_row *row, const struct device_ask_result *r)
+	const struct statd *s, const struct alloc_row *row, const struct netns_answers *r)
 {
 	const struct next_hops none = {0};
 
@@ -117,11 +118,11 @@ static const struct strmap_entry *find_rival(
 	return NULL;
 }
 
-/* A netnsd without NET_RAW, or a link that is not of Ethernet, cannot ask. The next inspection then finds a conflict. */
+/* A netnsd without NET_RAW, or a link that is not of Ethernet, cannot ask. */
 static void on_lost_probed(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
-	const struct device_ask_result *r = result;
+	const struct netns_answers *r = result;
 	const struct strmap_entry *rival =
 		err ? NULL : find_rival(g->s, allocation_row(g, a), r);
 	cleanup_free char *what = describe_loss(a), *why = NULL;
@@ -144,13 +145,24 @@ static void on_lost_probed(struct goal *g, struct allocation *a, const struct er
 void step_probe_lost(struct goal *g, struct allocation *a)
 {
 	const struct address_pool *pool = row_address_pool(g->s, allocation_row(g, a));
-	struct netns_probe request = {.ifindex = a->lost.ifindex, .spares_stack = {true, true}};
+	const bool probes =
+		!pool || !pool->conflict_detection.set || pool->conflict_detection.v;
+	const size_t n = probes ? a->lost.addresses.n : 0;
+	const size_t n_packets = 2 * n <= BUDGET_MAX_SLOTS ? 2 * n : n; /* one may be lost */
+	struct netns_ask request = {.ifindex = a->lost.ifindex,
+		.listen_ms = {PROBE_LISTEN_MS, true},
+		.shares_mac = allocation_row(g, a)->prepared->shares_mac,
+		.spares_stack = {true, true}};
 	int fds[2];
 
-	if (!pool || !pool->conflict_detection.set || pool->conflict_detection.v)
-		request.addresses = a->lost.addresses;
+	if (!step_may_send(g, a, BUDGET_UNASKED, (unsigned)n_packets, 0))
+		return;
+	for (size_t i = 0; i < n_packets; i++)
+		LIST_ADD(&request.packets, (struct probe_packet){.kind = {PROBE_ADDRESS, true},
+						   .address = a->lost.addresses.v[i % n]});
 	allocation_fds(g, a, fds);
-	goal_call(g, PEER_NETNSD, API_NETNS_PROBE, &request, fds, on_lost_probed);
+	goal_call(g, PEER_NETNSD, API_NETNS_ASK, &request, fds, on_lost_probed);
+	free(request.packets.v);
 }
 
 static void on_lost_restored(struct goal *g, struct allocation *a, const struct err *err,
@@ -161,6 +173,7 @@ static void on_lost_restored(struct goal *g, struct allocation *a, const struct 
 	if (!err)
 		attach_take_update(g, a, r);
 	if (!err && r->lost && r->lost->are_restored.v) {
+		probes_announce(g->s, a->key, URGENCY_NETWORK, true);
 		restoration_end(g, a, OWN_ADDRESSES);
 	} else if (!err && r->lost && r->outdated) {
 		restoration_fail(g, a, OWN_ADDRESSES, NULL, r->outdated, true);
@@ -171,13 +184,10 @@ static void on_lost_restored(struct goal *g, struct allocation *a, const struct 
 	}
 }
 
-/* The probe announces the addresses. */
 void step_restore_lost(struct goal *g, struct allocation *a)
 {
-	struct device_probe probe = {.if_name = allocation_row(g, a)->pod_if_name};
 	struct device_attach request = attach_request(ATTACH_UPDATE);
 
 	request.restore = &a->lost;
-	request.probe = &probe;
 	call_attach(g, a, request, on_lost_restored);
 }

@@ -5,7 +5,13 @@
  * the step from those that are due before it calls the function. */
 
 #include "common/wire/api_netns.h"
+#include "statd/probes/ports.h"
 #include "statd/state_machine/goal.h"
+
+/* step_budget.c. Whether the step may send n packets now. Otherwise it has ended, and is repeated when it may. n_later more
+ * follow within a moment. */
+bool step_may_send(struct goal *g, struct allocation *a, enum port_budget which, unsigned n,
+	unsigned n_later);
 
 /* step_setup.c: on the host. A step for all does the same to each allocation that is as far. */
 step_fn step_observe, step_setup, step_recover, step_free;

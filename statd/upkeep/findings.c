@@ -85,6 +85,12 @@ bool row_is_watched(const struct statd *s, const struct alloc_row *row)
 	       !(pool && pool->watch.set && !pool->watch.v);
 }
 
+bool row_may_be_probed(const struct statd *s, const struct alloc_row *row)
+{
+	return row_can_be_inspected(s, row) && row_is_watched(s, row) &&
+	       config_has_addresses(row->config) && !config_interface(row->config)->plain.v;
+}
+
 /* The members of a bond may answer with their own MAC addresses. */
 const char *why_rivals_are_not_asked(const struct statd *s, const struct alloc_row *row)
 {

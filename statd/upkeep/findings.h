@@ -9,6 +9,8 @@
 bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row);
 /* Whether neither statd's options nor the row's pool turn the watch off. */
 bool row_is_watched(const struct statd *s, const struct alloc_row *row);
+/* Whether the watch may send packets for the row. */
+bool row_may_be_probed(const struct statd *s, const struct alloc_row *row);
 /* NULL: other hosts can be asked whether they have the row's addresses. */
 const char *why_rivals_are_not_asked(const struct statd *s, const struct alloc_row *row);
 /* Whether an answer to a probe, address -> MAC address, shows a conflict. hops have their MAC addresses. */

@@ -2,13 +2,13 @@
 #pragma once
 
 /*
- * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its settings
- * change, when the watch (watch.h) has seen something unusual, and for `statctl diagnose`. It is the one judge of
- * a host that has the same address, of a silent router (routers.h), and of a port that STP blocks.
+ * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its next hops
+ * change, for the watch (watch.h), and for `statctl diagnose`. It is the one judge of a host that has the same address, of a
+ * silent router (routers.h), and of a port that STP blocks. It sends nothing itself. One round is:
  *
- *	ask ─▶ probe from the pod ─▶ read ─▶ read again while the router is silent ─▶ announce the addresses once more
+ *	read the link ─▶ order the questions (statd/probes/probes.h) ─▶ read it again ─▶ judge
  *
- * Each round is a step of a settle, and the pauses are outside of any goal, so no call for the claim
+ * Each reading is a step of a settle, and the waiting is outside of any goal, so no call for the claim
  * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
  */
 
@@ -17,18 +17,25 @@
 
 /* For the copy of a row whose link is new in its pod. */
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
-/* For a link in use: it has another router, or a restart has interrupted its inspection. */
+/* For a link in use whose inspection a restart has interrupted. */
 void inspection_resume(struct statd *s, const char *key);
 /* For a link in use whose MAC address has changed, as with that of its parent. */
 void inspection_see_new_mac(struct statd *s, const char *key);
 /* The devices' faults have changed: updates the rows whose carrier is lost or back. */
 void inspection_see_carriers(struct statd *s);
-/* Inspects a link in use now, unless that is under way. */
-void inspection_soon(struct statd *s, const char *key);
+enum inspection_cause {
+	INSPECT_TURN,     /* the link asks its next hops for its whole network */
+	INSPECT_SILENCE,  /* another link of its network has lost a next hop */
+	INSPECT_NEWS,     /* its kernel knows more of a next hop than its row does */
+	INSPECT_RIVAL,    /* a host has answered for one of its addresses */
+	INSPECT_OUTDATED, /* it may have other next hops */
+};
+/* Inspects a link in use now, unless that is under way with the same urgency. */
+void inspection_soon(struct statd *s, const char *key, enum inspection_cause cause);
 bool inspection_is_under_way(const struct statd *s, const char *key);
-/* For a link in use that has just got other settings. */
+/* For a link in use that has just got other routes or gateways. */
 void inspection_see_change(struct statd *s, const char *key);
-/* Whether an inspection that a change of a running link has started is still without a verdict. */
+/* Whether such a change is still without a verdict. If its pods have ended, their successors are waited for, for a minute. */
 bool inspections_judge_a_change(const struct statd *s);
 step_fn step_inspect;
 

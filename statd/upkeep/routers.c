@@ -5,6 +5,7 @@
 
 #include "common/record/check.h"
 #include "common/wire/silence_advice.h"
+#include "statd/plan/claim_follow.h"
 
 static const struct next_hops *hops_of(const struct alloc_row *row)
 {
@@ -49,7 +50,9 @@ static struct next_hop remembered(const struct next_hop *hop, const struct next_
 	return (struct next_hop){.address = xstrdup(hop->address),
 		.is_router = hop->is_router,
 		.answers = {has_answered, has_answered},
-		.mac = hop->answers.v ? xstrdup_opt(hop->mac) : NULL,
+		.mac = xstrdup_opt(hop->answers.v ? hop->mac
+				   : same         ? same->mac
+						  : NULL),
 		.replaces = has_answered ? NULL : xstrdup_opt(answered)};
 }
 
@@ -88,7 +91,6 @@ void routers_remember(struct alloc_row *row, const struct link_findings *found)
 			LIST_ADD(&now.hops, remembered(old, hops_of(row), found));
 	if (row->routers) {
 		now.awaits_verdict = row->routers->awaits_verdict;
-		now.was_well = row->routers->was_well;
 		now.proxy_mac = take_ptr(row->routers->proxy_mac);
 		rec_fini(&rec_row_routers, row->routers);
 	}
@@ -137,6 +139,66 @@ static bool answers_now(const struct link_findings *found, const struct next_hop
 	return now && now->answers.v;
 }
 
+/* A hop that is missing has lost its route (has_expired()). */
+static bool is_silent_in(const struct next_hops *asked, const char *address)
+{
+	const struct next_hop *hop = next_hop_find(asked, address);
+
+	return !hop || (hop->answers.set && !hop->answers.v);
+}
+
+static bool has_routes_of_network(const struct device_config *config)
+{
+	return learnt_of(config)->default_gateways.n == 0 &&
+	       (config->routes.n == 0 || learnt_of(config)->routes.v ||
+		       strlist_has(&learnt_of(config)->of_pool, PATH_ROUTES));
+}
+
+/* Whether the hop is the choice of the network, and not of the claim or of a program in the pod. */
+static bool is_of_network(const struct alloc_row *row, const struct next_hop *hop)
+{
+	const struct ip_prefix address = ip_prefix_from(hop->address),
+			       router = ip_prefix_from(
+				       config_router(row->config, is_ipv6(hop->address)));
+
+	LIST_FOR_EACH (const struct route_option, route, &row->config->routes)
+		if (route->gateway && ip_address_equal(&route->gateway->prefix, &address) &&
+			has_routes_of_network(row->config))
+			return true;
+	return ip_address_equal(&router, &address);
+}
+
+/* A network without a gateway has the router of the node, or an advertised one. */
+static bool is_router_of_network(const struct alloc_row *row, const struct next_hop *hop)
+{
+	const char *configured = config_router(row->config, is_ipv6(hop->address));
+
+	return configured ? str_equal(configured, hop->address)
+			  : hop->is_router.v && has_routes_of_network(row->config);
+}
+
+/* The entry of the network's earlier router in the link's subnet, or NULL. */
+static struct known_router *find_former_router(const struct alloc_row *row,
+	const struct known_router *like, const struct known_routers *known)
+{
+	LIST_FOR_EACH (struct known_router, entry, &known->entries) {
+		const struct ip_prefix router = ip_prefix_from(entry->address);
+
+		if (!entry->is_router.v || !str_equal(entry->pool, like->pool) ||
+			entry->vlan.v != like->vlan.v ||
+			str_equal(entry->address, like->address) ||
+			is_ipv6(entry->address) != is_ipv6(like->address))
+			continue;
+		for (size_t i = 0; i < row->addresses.n; i++) {
+			const struct ip_prefix own = ip_prefix_from(row->addresses.v[i]);
+
+			if (ip_prefix_has(&own, &router))
+				return entry;
+		}
+	}
+	return NULL;
+}
+
 void routers_recall(struct alloc_row *row, const struct link_findings *found,
 	const struct known_routers *known)
 {
@@ -146,26 +208,60 @@ void routers_recall(struct alloc_row *row, const struct link_findings *found,
 	for (size_t i = 0; i < hops_of(row)->n; i++) {
 		struct next_hop *hop = &row->routers->hops.v[i];
 		const struct known_router like = entry_of(row, hop);
-		const struct known_router *entry =
-			next_hop_must_answer(hop) ? NULL : known_routers_find(known, &like);
+		const struct known_router *entry, *former;
 
+		if (next_hop_must_answer(hop))
+			continue;
+		entry = known_routers_find(known, &like);
+		former = is_of_network(row, hop) && is_router_of_network(row, hop)
+				 ? find_former_router(row, &like, known)
+				 : NULL;
 		if (entry && entry->replaces)
 			hop->replaces = xstrdup(entry->replaces);
 		else if (entry)
 			hop->answers = (struct rec_bool){true, true};
+		else if (former)
+			hop->replaces = xstrdup(former->address);
 	}
 }
 
-bool routers_make_known(const struct alloc_row *row, struct known_routers *known)
+bool routers_make_known(const struct alloc_row *row, const struct link_findings *found,
+	struct known_routers *known)
 {
 	bool has_changed = false;
 
 	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row)) {
-		const struct known_router entry = entry_of(row, hop);
-		const bool is_new_mistake = hop->replaces && row->routers->problem &&
-					    !known_routers_find(known, &entry);
+		struct known_router entry = entry_of(row, hop), *former;
+		const struct known_router *old = known_routers_find(known, &entry);
+		const bool answers = answers_now(found, hop),
+			   is_router = answers && is_router_of_network(row, hop);
 
-		if (hop->answers.v || is_new_mistake)
+		entry.is_router.v = entry.is_router.set =
+			is_router || (old && old->is_router.v);
+		former = is_router ? find_former_router(row, &entry, known) : NULL;
+		if (former)
+			former->is_router = (struct rec_bool){0};
+		if (answers || (hop->replaces && !old &&
+				       (is_of_network(row, hop) || row->routers->problem)))
+			has_changed |= known_routers_set(known, &entry) || former;
+	}
+	return has_changed;
+}
+
+/* A replaced hop that cannot be asked had answered at the last look, so it does not excuse the change. */
+bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
+	const struct strlist *heard_by_others, struct known_routers *known)
+{
+	bool has_changed = false;
+
+	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row)) {
+		struct known_router entry = entry_of(row, hop);
+
+		entry.is_mistake = (struct rec_bool){true, true};
+		if (row->routers->problem && hop->replaces && is_of_network(row, hop) &&
+			is_silent_in(asked, hop->address) &&
+			!is_silent_in(asked, hop->replaces) &&
+			!strlist_has(heard_by_others, hop->address))
 			has_changed |= known_routers_set(known, &entry);
 	}
 	return has_changed;
@@ -204,6 +300,13 @@ static char *describe_silence(const struct alloc_row *row, const struct link_fin
 		row->prepared->shares_mac.v ? ADVICE_ADDRESS_FILTER : ADVICE_MAC_FILTER);
 }
 
+char *routers_describe_replacement(const char *noun, const char *address, const char *replaced)
+{
+	return xasprintf(
+		"the new %s %s does not answer, but the previous one, %s, did. Check the network's gateway and routes",
+		noun, address, replaced);
+}
+
 static char *describe_loss(const struct alloc_row *row, const struct next_hop *hop,
 	const struct link_findings *found)
 {
@@ -214,8 +317,7 @@ static char *describe_loss(const struct alloc_row *row, const struct next_hop *h
 					!found->router_answers_node.v;
 
 	if (hop->replaces)
-		return xasprintf(
-			"the new %s %s does not answer, but the previous one, %s, did. Check the network's gateway and routes",
+		return routers_describe_replacement(
 			hop->is_router.v ? "router" : "gateway", hop->address, hop->replaces);
 	if (!hop->is_router.v)
 		return xasprintf(
@@ -238,7 +340,8 @@ static const struct next_hop *find_lost_hop(
 	const struct alloc_row *row, const struct link_findings *found)
 {
 	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row))
-		if (can_send(found) && next_hop_must_answer(hop) && !answers_now(found, hop))
+		if (can_send(found) && next_hop_must_answer(hop) &&
+			is_silent_in(&found->next_hops, hop->address))
 			return hop;
 	return NULL;
 }
@@ -261,6 +364,11 @@ struct routers_verdict routers_judge(const struct alloc_row *row,
 	cleanup_free char *of_pod = is_judged ? describe_silence(row, found) : NULL;
 	bool is_confirmed;
 
+	/* a link with a disputed address cannot ask every router */
+	if (!lost && found->router_unasked && row->routers && row->routers->problem &&
+		problem_find(row, PROBLEM_CONFLICT))
+		return (struct routers_verdict){row->routers->problem->kind.v,
+			xstrdup(row->routers->problem->message), false};
 	silence->n_silent = lost ? silence->n_silent + 1 : 0;
 	silence->n_node_answers = lost && of_pod ? silence->n_node_answers + 1 : 0;
 	silence->n_mute =
@@ -300,13 +408,17 @@ void routers_store_problem(struct alloc_row *row)
 
 /* --- what a change has done --------------------------------------------------------------- */
 
+bool routers_may_change(const struct link_change *change)
+{
+	return change && (strlist_has(&change->paths, CHANGE_ROUTER) ||
+				 strlist_has(&change->paths, PATH_ROUTES));
+}
+
 void routers_see_change(struct alloc_row *row)
 {
-	if (!row->routers || !row->change || row->state.v != STATE_ATTACHED)
-		return;
-	row->is_inspection_due = row->routers->awaits_verdict = (struct rec_bool){true, true};
-	if (!row->routers->problem)
-		row->routers->was_well = (struct rec_bool){true, true};
+	if (row->routers && routers_may_change(row->change) && row->state.v == STATE_ATTACHED)
+		row->is_inspection_due = row->routers->awaits_verdict =
+			(struct rec_bool){true, true};
 }
 
 /* A verdict says nothing about a change that the link has not got yet. */
@@ -315,18 +427,9 @@ void routers_end_change(struct alloc_row *row)
 	if (!row->routers || (row->change && !problem_find(row, PROBLEM_OUTDATED)))
 		return;
 	row->routers->awaits_verdict = (struct rec_bool){0};
-	if (!row->routers->problem)
-		row->routers->was_well = (struct rec_bool){0};
 }
 
 bool routers_await_verdict(const struct alloc_row *row)
 {
 	return row->routers && row->routers->awaits_verdict.v;
-}
-
-const struct problem *routers_problem_of_change(const struct alloc_row *row)
-{
-	return row->state.v == STATE_ATTACHED && row->routers && row->routers->was_well.v
-		       ? row->routers->problem
-		       : NULL;
 }

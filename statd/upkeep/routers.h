@@ -37,8 +37,17 @@ bool routers_have_unknown(const struct alloc_row *row);
 /* Gives the row's hops that have never answered it what the node knows of them. */
 void routers_recall(struct alloc_row *row, const struct link_findings *found,
 	const struct known_routers *known);
-/* Adds what the row knows of its hops to the node's list, and returns whether that has changed. */
-bool routers_make_known(const struct alloc_row *row, struct known_routers *known);
+/* Adds the hops that answer now, and new ones that have replaced such a hop, to the node's list. Returns whether that has
+ * changed. */
+bool routers_make_known(const struct alloc_row *row, const struct link_findings *found,
+	struct known_routers *known);
+/* Call this for a verdict that is not pending. Marks the network's own hops that are a mistake (struct known_router), and returns
+ * whether the list has changed. asked has the results for the link's hops and for those that they replace. A hop in
+ * heard_by_others is no mistake. */
+bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
+	const struct strlist *heard_by_others, struct known_routers *known);
+/* The caller frees the text. */
+char *routers_describe_replacement(const char *noun, const char *address, const char *replaced);
 /* Whether the link's router, or the one that it replaces, has answered on this network. */
 bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findings *found);
 
@@ -53,11 +62,11 @@ struct routers_verdict routers_judge(const struct alloc_row *row,
 /* Copies the row's problem of a silent router to where its record has it. */
 void routers_store_problem(struct alloc_row *row);
 
+/* Whether a change may give the link other next hops. change may be NULL. */
+bool routers_may_change(const struct link_change *change);
 /* Call this when the row's copy gets a change, before that is in the kernel. Its record then lets a new statd find out
  * what the change has done. */
 void routers_see_change(struct alloc_row *row);
-/* Call this after routers_store_problem() for a verdict that is not pending. */
+/* Call this for a verdict that is not pending. */
 void routers_end_change(struct alloc_row *row);
 bool routers_await_verdict(const struct alloc_row *row);
-/* The row's problem of a silent router if that began with a change, or NULL. */
-const struct problem *routers_problem_of_change(const struct alloc_row *row);

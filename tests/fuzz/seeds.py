@@ -445,6 +445,13 @@ def multus():
 
 # --- DHCP -----------------------------------------------------------------------------------------
 
+def neighbor():
+    mac, address = bytes([2, 0, 0, 0, 0, 1]), bytes([0xfd] + [0] * 14 + [1])
+    write("neighbor", "arp-reply", struct.pack("!HHBBH", 1, 0x800, 6, 4, 2) + mac + bytes([10, 0, 0, 1]) + bytes(10))
+    write("neighbor", "advertisement", struct.pack("!IHBB", 6 << 28, 32, 58, 255) + address * 2 +
+          struct.pack("!BBHI", 136, 0, 0, 1 << 30) + address + bytes([2, 1]) + mac)
+
+
 def dhcp():
     """Messages, and one in its packet."""
     def option(code, *value):
@@ -497,5 +504,5 @@ def ruleset():
 
 
 if __name__ == "__main__":
-    for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp, ruleset):
+    for make in (messagepack, rpc, writer, nri, grpc, netlink, queues, links, pci, world, multus, dhcp, neighbor, ruleset):
         make()

@@ -22,10 +22,15 @@
 #define NEW_POD     "a new pod"
 #define RESTART     "a restart of statd"
 #define CHANGE      "a change"
+#define GATEWAY     "the network's gateway becomes 10.0.0.254"
+#define OLD_IS_DEAD "10.0.0.1 no longer answers"
+#define OTHERS_HEAR "other pods hear 10.0.0.254"
+#define UNASKED     LINK("{'address': '10.0.0.1', 'router': true}", "")
+#define CURED       LINK(HOP("10.0.0.254", true, true), "")
 #define FOUR(step)  step, step, step, step
 
 /* verdicts has a letter for each inspection: . nothing, ? not confirmed yet, L router-lost, S router-silent,
- * C one of these two that began with a change */
+ * C one of these two, for which the network's gateway is blamed */
 static const struct story {
 	const char *name, *steps[14], *verdicts, *last_message;
 	bool is_unwatched;
@@ -108,14 +113,33 @@ static const struct story {
 	{.name = "a restart",
 		.steps = {ANSWERS, FOUR(SILENT), RESTART, SILENT},
 		.verdicts = ".???LL"},
-	{.name = "cut off by a change, which is taken back",
-		.steps = {ANSWERS, CHANGE, FOUR(MISTYPED), CHANGE, ANSWERS, FOUR(SILENT)},
-		.verdicts = ".???C.???L"},
-	{.name = "the return does not cure it",
-		.steps = {ANSWERS, CHANGE, FOUR(MISTYPED), CHANGE, RESTART, SILENT},
-		.verdicts = ".???CC"},
+	{.name = "a router that cannot be asked",
+		.steps = {ANSWERS, FOUR(UNASKED), UNASKED},
+		.verdicts = "......"},
+	{.name = "a mistyped gateway, until it answers",
+		.steps = {ANSWERS, GATEWAY, CHANGE, FOUR(MISTYPED), RESTART, MISTYPED, CURED},
+		.verdicts = ".???CC."},
+	{.name = "a mistyped gateway while the old router is dead, too",
+		.steps = {ANSWERS, GATEWAY, CHANGE, OLD_IS_DEAD, FOUR(MISTYPED)},
+		.verdicts = ".???L"},
+	{.name = "a new gateway that other pods hear",
+		.steps = {ANSWERS, GATEWAY, CHANGE, OTHERS_HEAR, FOUR(MISTYPED)},
+		.verdicts = ".???L"},
+	{.name = "a silent gateway that the network has not chosen",
+		.steps = {ANSWERS, CHANGE, FOUR(MISTYPED)},
+		.verdicts = ".???L"},
+	{.name = "a router that dies during a change",
+		.steps = {ANSWERS, CHANGE, FOUR(SILENT)},
+		.verdicts = ".???L"},
+	{.name = "the pod ends during the inspection of a mistyped gateway",
+		.steps = {ANSWERS, GATEWAY, CHANGE, MISTYPED, NEW_POD, FOUR(MISTYPED)},
+		.verdicts = ".????C"},
+	{.name = "the pod ends before the gateway is mistyped",
+		.steps = {ANSWERS, NEW_POD, GATEWAY, FOUR(MISTYPED)},
+		.verdicts = ".???C",
+		.last_message = "but the previous one, 10.0.0.1, did"},
 	{.name = "cut off by a change that resets the adapter",
-		.steps = {ANSWERS, CHANGE, NO_CARRIER, FOUR(MISTYPED)},
+		.steps = {ANSWERS, GATEWAY, CHANGE, NO_CARRIER, FOUR(MISTYPED)},
 		.verdicts = ".????C"},
 	{.name = "a change while the cable is out",
 		.steps = {ANSWERS, CHANGE, FOUR(NO_CARRIER), FOUR(SILENT)},
@@ -128,22 +152,53 @@ static const struct story {
 		.verdicts = "..???L"},
 };
 
+/* What has happened to the network so far. */
+struct scene {
+	bool has_gateway, is_old_dead, do_others_hear;
+};
+
+static void set_gateway(struct alloc_row *row, const struct scene *scene)
+{
+	if (scene->has_gateway)
+		strlist_add_once(&config_learnt(row->config)->routers, "10.0.0.254");
+}
+
 static struct alloc_row new_row(void)
 {
-	return (struct alloc_row){.state = {STATE_ATTACHED, true},
+	struct alloc_row row = {.state = {STATE_ATTACHED, true},
 		.logical_pool = xstrdup("lan"),
 		.config = xcalloc(1, sizeof(struct device_config)),
 		.prepared = xcalloc(1, sizeof(struct device))};
+
+	strlist_add(&row.addresses, "10.0.0.20/24");
+	return row;
+}
+
+static bool is_blamed(const struct alloc_row *row, struct link_findings *found,
+	const struct scene *scene, struct known_routers *known)
+{
+	cleanup_strlist struct strlist heard = {0};
+
+	if (scene->do_others_hear)
+		strlist_add(&heard, "10.0.0.254");
+	LIST_ADD(&found->next_hops, (struct next_hop){.address = xstrdup("10.0.0.1"),
+					    .answers = {!scene->is_old_dead, true}});
+	(void)routers_blame(row, &found->next_hops, &heard, known);
+	LIST_FOR_EACH (const struct known_router, entry, &known->entries)
+		if (entry->is_mistake.v)
+			return true;
+	return false;
 }
 
 static char inspect(struct alloc_row *row, const char *findings, enum routers_care care,
-	struct silence *silence, struct known_routers *known)
+	struct silence *silence, struct known_routers *known, const struct scene *scene)
 {
 	struct link_findings found = {0};
 	struct routers_verdict verdict;
 	char letter;
 
 	rec_of(&rec_link_findings, findings, &found);
+	set_gateway(row, scene);
 	routers_remember(row, &found);
 	routers_recall(row, &found, known);
 	verdict = routers_judge(row, &found, care, silence);
@@ -151,10 +206,10 @@ static char inspect(struct alloc_row *row, const char *findings, enum routers_ca
 	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
 	(void)problem_set(row, verdict.kind, verdict.message);
 	routers_store_problem(row);
-	(void)routers_make_known(row, known);
+	(void)routers_make_known(row, &found, known);
 	if (!verdict.is_pending)
 		routers_end_change(row);
-	if (routers_problem_of_change(row))
+	if (!verdict.is_pending && is_blamed(row, &found, scene, known))
 		letter = 'C';
 	else if (verdict.message)
 		letter = verdict.kind == PROBLEM_ROUTER_LOST ? 'L' : 'S';
@@ -172,12 +227,13 @@ START_TEST(test_story)
 	struct alloc_row row = new_row();
 	struct silence silence = {0};
 	struct known_routers known = {0};
+	struct scene scene = {0};
 
 	for (const char *const *step = story->steps; *step; step++) {
 		if (**step == '{') {
 			verdicts[strlen(verdicts)] = inspect(&row, *step,
 				story->is_unwatched ? ROUTERS_UNWATCHED : ROUTERS_WATCHED,
-				&silence, &known);
+				&silence, &known, &scene);
 			continue;
 		}
 		silence = (struct silence){0};
@@ -185,10 +241,16 @@ START_TEST(test_story)
 			rec_fini(&rec_alloc_row, &row);
 			row = new_row();
 		} else if (str_equal(*step, CHANGE)) {
-			row.change = &(struct link_change){0};
+			char path[] = CHANGE_ROUTER;
+
+			row.change = &(struct link_change){.paths = {(char *[]){path}, 1}};
 			routers_see_change(&row);
 			row.change = NULL;
 			ck_assert(routers_await_verdict(&row));
+		} else if (!str_equal(*step, RESTART)) {
+			scene.has_gateway |= str_equal(*step, GATEWAY);
+			scene.is_old_dead |= str_equal(*step, OLD_IS_DEAD);
+			scene.do_others_hear |= str_equal(*step, OTHERS_HEAR);
 		} else {
 			known_routers_fini(&known);
 			(void)problem_set(&row, PROBLEM_ROUTER_LOST, NULL);
@@ -215,6 +277,9 @@ START_TEST(test_one_pool_cannot_fill_the_list)
 	}
 	entry.pool = lan;
 	ck_assert(known_routers_set(&known, &entry) && !known_routers_set(&known, &entry));
+	entry = (struct known_router){
+		.pool = tenant, .address = address, .is_router = {true, true}};
+	ck_assert(known_routers_set(&known, &entry) && known_routers_find(&known, &entry));
 	ck_assert_uint_eq(known.entries.n, MAX_POOL_ROUTERS + 1);
 }
 END_TEST

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The kernel sends the ARP requests and neighbor solicitations and parses the answers, so no daemon
- * needs a packet socket. A new entry in the neighbor table that is marked as used is resolved at
- * once (neigh_add(), net/core/neighbour.c). The kernel would repeat its request after a second, so
- * each round deletes the entry and makes a new one.
+ * needs a packet socket (nl_neighbor_solicit()). That works only for an address whose entry has no MAC address. The node's
+ * traffic may depend on any other entry, so such an address is left to statd, as cached.
  *
  * On the host the sender is the node's own address. In a namespace without addresses it is 0.0.0.0,
  * which makes the request a probe of RFC 5227. The address in question is never announced.
@@ -25,51 +24,62 @@
 #include "common/netdev/links/nl_neighbor.h"
 #include "common/record/check.h"
 
-/* The entry has the MAC address from the start, so only its state shows an answer. */
-static int ask_host(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
-	const char *address, const struct neighbor_entry *entry, struct device_ask_result *to,
-	struct err *err)
+static bool has_carrier(const struct link_info *link, struct device_ask_result *to)
 {
-	struct link_neighbor host = {.address = ip_prefix_from(address)};
-
-	if (entry->is_static || (entry->is_reachable && !ask->is_first.v)) {
-		strmap_set(&to->answers, address, entry->mac);
-		return 0;
-	}
-	if (entry->exists && nl_neighbor_remove(nl, link->ifindex, &host, err) < 0)
-		return -1;
-	(void)snprintf(host.mac, sizeof(host.mac), "%s", strmap_get(&ask->hosts, address));
-	return ask->is_last.v ? 0 : nl_neighbor_probe(nl, link->ifindex, &host, err);
+	if (link->flags & LINK_CARRIER && link->flags & IFF_RUNNING)
+		return true;
+	str_replace(&to->no_carrier, link->name);
+	str_sanitize(to->no_carrier);
+	return false;
 }
 
-/* An entry from before the first round may be of a pod that has ended. A cloud's network answers
- * with the interface's own MAC address for the addresses that it has assigned to that interface. */
-static int ask_by(struct nl *nl, const struct link_info *link, const struct device_ask *ask,
-	const char *address, struct device_ask_result *to, struct err *err)
+/* A cloud's network answers with the interface's own MAC address for the addresses that it has assigned to that interface. */
+static void take_answer(const struct neighbor_entry *entry, const char *own_mac,
+	const char *address, struct device_ask_result *to)
+{
+	if (strcasecmp(entry->mac, own_mac) != 0)
+		strmap_set(&to->answers, address, entry->mac);
+}
+
+/* Reads the node's entry for an address. Returns 1 if it is empty, so that the kernel can be asked.
+ * An entry from before the first round may be of a pod that has ended. All cached addresses are asked for on one link,
+ * so an entry on a second link counts as an answer. */
+static int read_entry_of_node(struct nl *host, int ifindex, const char *own_mac,
+	const struct device_ask *ask, const char *address, struct device_ask_result *to,
+	struct err *err)
 {
 	const struct ip_prefix ip = ip_prefix_from(address);
 	struct neighbor_entry entry;
 
-	if (nl_neighbor_get(nl, link->ifindex, &ip, &entry, err) < 0)
+	if (strlist_has(&ask->cached, address))
+		return 0;
+	if (nl_neighbor_get(host, ifindex, &ip, &entry, err) < 0)
 		return -1;
-	if (!(link->flags & LINK_CARRIER) || !(link->flags & IFF_RUNNING)) {
-		str_replace(&to->no_carrier, link->name);
-		str_sanitize(to->no_carrier);
+	if (ask->is_first.v && !entry.is_static &&
+		(*entry.mac || strmap_get(&ask->hosts, address)) &&
+		(!to->ifindex.set || to->ifindex.v == ifindex)) {
+		strlist_add(&to->cached, address);
+		to->ifindex = (struct rec_int){ifindex, true};
 		return 0;
 	}
-	if (strmap_get(&ask->hosts, address))
-		return ask_host(nl, link, ask, address, &entry, to, err);
-	if (*entry.mac && (entry.is_static || !ask->is_first.v) &&
-		strcasecmp(entry.mac, link->mac) != 0) {
-		strmap_set(&to->answers, address, entry.mac);
+	if (*entry.mac)
+		take_answer(&entry, own_mac, address, to);
+	if (*entry.mac || entry.is_static)
 		return 0;
-	}
-	if (entry.is_static)
-		return 0;
-	if (entry.exists && nl_neighbor_remove(nl, link->ifindex,
-				    &(struct link_neighbor){.address = ip}, err) < 0)
-		return -1;
-	return ask->is_last.v ? 0 : nl_neighbor_resolve(nl, link->ifindex, &ip, err);
+	return ask->is_last.v ? nl_neighbor_forget_unresolved(host, ifindex, &ip, err) : 1;
+}
+
+static int ask_by_node(struct nl *host, const struct link_info *link,
+	const struct device_ask *ask, const char *address, struct device_ask_result *to,
+	struct err *err)
+{
+	const struct ip_prefix ip = ip_prefix_from(address);
+	const int rc = has_carrier(link, to) ? read_entry_of_node(host, link->ifindex,
+						       link->mac, ask, address, to, err)
+					     : 0;
+
+	return rc > 0 && ask->sends.v ? nl_neighbor_solicit(host, link->ifindex, &ip, err)
+				      : MIN(rc, 0);
 }
 
 static bool has_neighbors(const struct link_info *link)
@@ -123,7 +133,7 @@ int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *
 		if (rc > 0 && uplink)
 			rc = nl_link_get(host, uplink, &link, err);
 		if (rc == 0 && has_neighbors(&link) && !is_empty_bridge(host, &link))
-			rc = ask_by(host, &link, ask, address, ret, err);
+			rc = ask_by_node(host, &link, ask, address, ret, err);
 		if (rc < 0)
 			return err_wrap(err, "asking for %s", address);
 		if (rc == 0 && ask->reads_children.v)
@@ -131,16 +141,6 @@ int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *
 				seen ? &seen[is_ipv6(address)] : NULL, &ret->answers);
 	}
 	return 0;
-}
-
-bool link_ask_is_possible_on_host(
-	struct nl *host, const struct node_net *net, const char *address)
-{
-	cleanup_link_info struct link_info link = {0};
-	struct err unknown;
-
-	return find_near_link(host, net, address, &link, &unknown) == 0 &&
-	       link.flags & LINK_CARRIER;
 }
 
 /* --- children of the node's links --------------------------------------------------------- */
@@ -182,29 +182,6 @@ void link_ask_children(struct nl *host, int host_netns_fd, int parent, const cha
 		(void)nl_far_child_search(host, host_netns_fd, &search, &ignored);
 }
 
-int link_ask_listen_on_parent(struct nl *host, const struct link_info *ipvlan,
-	const struct device_ask *ask, const char *address, struct strmap *answers,
-	struct err *err)
-{
-	const struct link_neighbor own = {.address = ip_prefix_from(address)};
-	const int parent = (int)ipvlan->far_lower;
-	struct neighbor_entry entry;
-	bool is_answered;
-
-	if (nl_neighbor_get(host, parent, &own.address, &entry, err) < 0)
-		return -1;
-	is_answered = *entry.mac && (entry.is_static || !ask->is_first.v) &&
-		      strcasecmp(entry.mac, ipvlan->mac) != 0;
-	if (is_answered)
-		strmap_set(answers, address, entry.mac);
-	/* an answer stays in the table, so that the later rounds report it again */
-	if (entry.is_static || (is_answered && !ask->is_last.v))
-		return 0;
-	if (entry.exists && nl_neighbor_remove(host, parent, &own, err) < 0)
-		return -1;
-	return ask->is_last.v ? 0 : nl_neighbor_expect(host, parent, &own.address, err);
-}
-
 /* --- alone -------------------------------------------------------------------------------- */
 
 /* A solicitation needs a link-local address, and that of the kernel is tentative for a second. This
@@ -225,15 +202,46 @@ static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 	return nl_address_add(nl, ifindex, &a, err);
 }
 
+/* The namespace has no traffic, so its entries may be replaced. The entry for a unicast has the MAC address from the start, so
+ * only its state shows an answer. */
 static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
-	if (!has_neighbors(link))
+	struct link_neighbor host = {.address = ip_prefix_from(address)};
+	const char *mac = strmap_get(&ask->hosts, address);
+	struct neighbor_entry entry;
+
+	if (!has_neighbors(link) || !has_carrier(link, to))
 		return 0;
 	if (ask->is_first.v && is_ipv6(address) && add_link_local(nl, link->ifindex, err) < 0)
 		return -1;
-	return ask_by(nl, link, ask, address, to, err);
+	if (nl_neighbor_get(nl, link->ifindex, &host.address, &entry, err) < 0)
+		return -1;
+	if (!ask->is_first.v && (mac ? entry.is_reachable : *entry.mac)) {
+		take_answer(&entry, link->mac, address, to);
+		return 0;
+	}
+	if (!ask->sends.v)
+		return 0;
+	if (entry.exists && nl_neighbor_remove(nl, link->ifindex, &host, err) < 0)
+		return -1;
+	if (!mac)
+		return nl_neighbor_solicit(nl, link->ifindex, &host.address, err);
+	(void)snprintf(host.mac, sizeof(host.mac), "%s", mac);
+	return nl_neighbor_probe(nl, link->ifindex, &host, err);
+}
+
+static int listen_on_parent(struct nl *host, const struct link_info *ipvlan,
+	const struct device_ask *ask, const char *address, struct device_ask_result *to,
+	struct err *err)
+{
+	const struct ip_prefix ip = ip_prefix_from(address);
+	const int parent = (int)ipvlan->far_lower;
+	const int rc = read_entry_of_node(host, parent, ipvlan->mac, ask, address, to, err);
+
+	return rc > 0 && ask->is_first.v ? nl_neighbor_expect(host, parent, &ip, err)
+					 : MIN(rc, 0);
 }
 
 /* In the modes of layer 3 an ipvlan has no neighbors, so its parent asks, from an address of the node. */
@@ -244,14 +252,14 @@ static int ask_by_ipvlan(struct nl *nl, struct nl *host, const struct link_info 
 	cleanup_link_info struct link_info parent = {0};
 
 	if (has_neighbors(link)) {
-		if (!is_ipv6(address) && link_ask_listen_on_parent(host, link, ask, address,
-						 &to->answers, err) < 0)
+		if (!is_ipv6(address) &&
+			listen_on_parent(host, link, ask, address, to, err) < 0)
 			return -1;
 		return ask_by_lone_link(nl, link, ask, address, to, err);
 	}
 	if (nl_link_get_by_index(host, (int)link->far_lower, &parent, err) < 0)
 		return -1;
-	return has_neighbors(&parent) ? ask_by(host, &parent, ask, address, to, err) : 0;
+	return has_neighbors(&parent) ? ask_by_node(host, &parent, ask, address, to, err) : 0;
 }
 
 int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,

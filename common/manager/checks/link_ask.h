@@ -15,19 +15,11 @@
 int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
 	struct far_addresses *seen, const char *uplink, const struct device_ask *ask,
 	struct device_ask_result *ret, struct err *err);
-/* Whether the node has a link with a carrier in the address's subnet. */
-bool link_ask_is_possible_on_host(
-	struct nl *host, const struct node_net *net, const char *address);
 /* The kernel does not pass a parent's ARP requests to its macvlans and ipvlans. So this looks for the address on those
  * that other programs have put into namespaces, and adds the one that has it to the answers. seen is as in struct
  * far_child_search. */
 void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
 	struct far_addresses *seen, struct strmap *answers);
-/* For an ipvlan that is about to send an ARP probe, whose answer goes to the parent. Adds the answer to an earlier round, and
- * has the parent listen until the next one. */
-int link_ask_listen_on_parent(struct nl *host, const struct link_info *ipvlan,
-	const struct device_ask *ask, const char *address, struct strmap *answers,
-	struct err *err);
 /* Asks by the link ask->if_name, which is up, has no address and is alone in the namespace of nl. */
 int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
 	const struct device_ask *ask, struct device_ask_result *ret, struct err *err);

@@ -7,9 +7,6 @@
 #include "common/manager/checks/link_probe.h"
 #include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
-#include "common/netdev/links/nl_neighbor.h"
-#include "common/record/check.h"
-#include "common/wire/api.h"
 
 static struct rec_bool known(bool value)
 {
@@ -18,44 +15,20 @@ static struct rec_bool known(bool value)
 
 /* --- other hosts with the same address ---------------------------------------------------- */
 
-/* The node asks in its own subnets, and the pod's own answers do not count. The link itself asks by netns.probe. An ipvlan
- * has the MAC address of its siblings, so their answers cannot be told from its own. */
-static int ask_for_rivals(const struct link_inspection *k, const struct link_info *link,
-	struct link_findings *to, struct err *err)
+/* An ipvlan has the MAC address of its siblings, so their answers cannot be told from its own. The search is slow, so a macvlan
+ * does it only for a diagnosis. */
+static void find_rival_siblings(
+	const struct link_inspection *k, const struct link_info *link, struct link_findings *to)
 {
 	const struct device_config *config = k->request->allocation->config;
-	const bool is_ipvlan = str_equal(link->kind, "ipvlan") && link->far_lower,
-		   is_first = k->request->round.v == 0;
-	struct device_ask ask = {.is_first = known(is_first), .is_last = known(!is_first)};
-	struct device_ask_result result = {0};
-	int rc = 0;
 
-	to->is_asked_by_node = known(config_interface(config)->addresses.n > 0);
+	if (!link->far_lower || !(str_equal(link->kind, "ipvlan") || k->request->description))
+		return;
 	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
-		const char *address = option->address->text;
-
-		if (config_withholds(config, option->address))
-			continue;
-		if (link_ask_is_possible_on_host(k->host, k->node, address))
-			strlist_add(&ask.addresses, address);
-		else if (is_ipvlan && !rec_ip_is_v6(option->address) && rc == 0)
-			rc = link_ask_listen_on_parent(
-				k->host, link, &ask, address, &to->rivals, err);
-		to->is_asked_by_node.v &= strlist_has(&ask.addresses, address);
-		if (!is_first && link->far_lower && (is_ipvlan || k->request->description))
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (!config_withholds(config, option->address))
 			link_ask_children(k->host, k->host_netns_fd, (int)link->far_lower,
-				address, NULL, &to->rivals);
-	}
-	if (rc == 0)
-		rc = link_ask_on_host(
-			k->host, k->host_netns_fd, k->node, NULL, NULL, &ask, &result, err);
-	LIST_FOR_EACH (const struct strmap_entry, answer, &result.answers)
-		if (!nl_has_link_with_mac(k->pod, answer->value))
-			strmap_set(&to->rivals, answer->key, answer->value);
-	rec_fini(api_method_info(API_DEVICE_ASK)->result, &result);
-	strlist_fini(&ask.addresses);
-	return rc;
+				option->address->text, NULL, &to->rivals);
 }
 
 /* --- the link ----------------------------------------------------------------------------- */
@@ -132,24 +105,6 @@ static bool lacks_uplink(struct nl *host, const struct link_info *port)
 	       err.kind == ERR_NOT_FOUND;
 }
 
-/* An ARP request for the link's own address is an announcement. The kernel's way to announce (link_probe.c) is an
- * event of the link, which disturbs routing daemons that run in the pod by now. IPv6 has only that way, but the kernel
- * announces an IPv6 address once more when duplicate address detection ends. */
-static int announce_again(
-	struct nl *pod, int ifindex, const struct address_list *addresses, struct err *err)
-{
-	for (size_t i = 0; i < MIN(addresses->n, MAX_LINK_ADDRESSES); i++) {
-		const struct link_neighbor own = {
-			.address = ip_prefix_host(&addresses->v[i].local)};
-
-		if (!ip_prefix_is_v6(&own.address) &&
-			(nl_neighbor_resolve(pod, ifindex, &own.address, err) < 0 ||
-				nl_neighbor_remove(pod, ifindex, &own, err) < 0))
-			return -1;
-	}
-	return 0;
-}
-
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
@@ -184,11 +139,12 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 		return 0;
 	if (r->has_new_mac.v && *link.broadcast && link_announce(k->pod, &link, err) < 0)
 		return -1;
-	if (r->announces.v)
-		return announce_again(k->pod, link.ifindex, &addresses, err);
-	if (link_ask_next_hops(k, &link, &addresses, ret, err) < 0)
+	if (link_read_next_hops(k, &link, &addresses, ret, err) < 0)
 		return -1;
-	if (r->round.v > 0 && !ret->router_answers.v && lacks_uplink(k->host, &port))
+	if (r->is_last.v && (r->has_silence.v || r->description || !ret->router) &&
+		lacks_uplink(k->host, &port))
 		ret->lacks_uplink = known(true);
-	return r->asks_rivals.v ? ask_for_rivals(k, &link, ret, err) : 0;
+	if (r->reads_children.v)
+		find_rival_siblings(k, &link, ret);
+	return 0;
 }

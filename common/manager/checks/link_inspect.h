@@ -1,13 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/*
- * One round of device.inspect: reads a link in its pod, and asks its router and the hosts that may have its
- * addresses. Nothing here waits; each round reads the answers to the earlier ones.
- *
- * The addresses that packets are sent for come from the allocation and the node, never from the caller. A router that only
- * the pod's routes name, such as an advertised one, is asked from the pod and never from the node.
- */
+/* device.inspect: reads a link in its pod. statd/probes/ asks the other hosts. */
 
 #include "common/manager/checks/inspection.h"
 

@@ -5,8 +5,6 @@
 #include "common/netdev/links/nl_filter.h"
 #include "common/netdev/links/nl_neighbor.h"
 
-#define ROUND_OF_NODE 1 /* the node asks the router only if the pod has no answer by then */
-
 struct hop_list {
 	struct link_router v[MAX_NEXT_HOPS];
 	size_t n, n_routers; /* the routers come first */
@@ -65,7 +63,7 @@ static int list_hops(const struct link_inspection *k, const struct link_info *li
 	return 0;
 }
 
-/* --- asking ------------------------------------------------------------------------------- */
+/* --- what the kernel knows of them -------------------------------------------------------- */
 
 /* NULL: the node has no address in a subnet with this one. */
 static const struct own_address *node_address_near(const struct node_net *node, struct ip ip)
@@ -77,43 +75,39 @@ static const struct own_address *node_address_near(const struct node_net *node, 
 	return NULL;
 }
 
-static int ask_router_from_node(const struct link_inspection *k, const struct ip_prefix *router,
+/* A router that only the pod's routes name, such as an advertised one, is never asked from the node. */
+static int find_link_of_node(const struct link_inspection *k, const struct link_router *router,
 	struct link_findings *to, struct err *err)
 {
-	const struct own_address *near = node_address_near(k->node, ip_of(router));
+	const struct own_address *near = node_address_near(k->node, ip_of(&router->address));
 	struct neighbor_entry entry;
 
-	if (!near || ip_prefix_is_link_local(router))
+	if (!near || router->is_from_pod || ip_prefix_is_link_local(&router->address))
 		return 0;
-	if (nl_neighbor_get(k->host, near->ifindex, router, &entry, err) < 0)
+	if (nl_neighbor_get(k->host, near->ifindex, &router->address, &entry, err) < 0)
 		return -1;
-	if (entry.is_static)
-		return 0;
-	if (k->request->round.v > ROUND_OF_NODE) {
-		to->router_answers_node = (struct rec_bool){entry.is_reachable, true};
-		return 0;
-	}
-	return nl_neighbor_ask(k->host, near->ifindex, router, entry.mac, err);
+	if (!entry.is_static)
+		to->node_ifindex = (struct rec_int){near->ifindex, true};
+	return 0;
 }
 
-/* After the first round the pod asks by broadcast: the host may have another MAC address by now. A host with a static entry
- * is not asked, and *to stays unset. */
-static int ask_hop(const struct link_inspection *k, int ifindex,
-	const struct ip_prefix *address, struct next_hop *to, struct err *err)
+/* A host with a static entry is left out. */
+static int read_hop(const struct link_inspection *k, int ifindex,
+	const struct ip_prefix *address, bool is_router, struct next_hops *to, struct err *err)
 {
 	struct neighbor_entry entry;
+	bool is_confirmed, has_failed;
 
 	if (nl_neighbor_get(k->pod, ifindex, address, &entry, err) < 0)
 		return -1;
-	if (entry.is_static)
-		return 0;
-	if (k->request->round.v == 0)
-		return nl_neighbor_ask(k->pod, ifindex, address, entry.mac, err);
-	if (!entry.is_reachable && nl_neighbor_ask(k->pod, ifindex, address, "", err) < 0)
-		return -1;
-	to->address = xstrdup(ip_address_text(address).s);
-	to->answers = (struct rec_bool){entry.is_reachable, true};
-	to->mac = entry.is_reachable ? xstrdup(entry.mac) : NULL;
+	is_confirmed =
+		neighbor_entry_is_confirmed(&entry, (uint64_t)k->request->confirmed_ms.v);
+	has_failed = neighbor_entry_has_failed(&entry, (uint64_t)k->request->failed_ms.v);
+	if (!entry.is_static)
+		LIST_ADD(to, (struct next_hop){.address = xstrdup(ip_address_text(address).s),
+				     .is_router = {is_router, is_router},
+				     .answers = {is_confirmed, is_confirmed || has_failed},
+				     .mac = *entry.mac ? xstrdup(entry.mac) : NULL});
 	return 0;
 }
 
@@ -130,35 +124,22 @@ static bool is_intercepted(const struct link_inspection *k, const struct link_in
 		       !master.vrf_table);
 }
 
-int link_ask_next_hops(const struct link_inspection *k, const struct link_info *link,
+int link_read_next_hops(const struct link_inspection *k, const struct link_info *link,
 	const struct address_list *addresses, struct link_findings *to, struct err *err)
 {
 	struct hop_list hops = {0};
-	const struct next_hop *router;
-	bool has_silent = false;
 
 	if (list_hops(k, link, addresses, &hops, err) < 0)
 		return -1;
-	for (size_t i = 0; i < hops.n; i++) {
-		struct next_hop hop = {.is_router = {i < hops.n_routers, i < hops.n_routers}};
-
-		if (ask_hop(k, link->ifindex, &hops.v[i].address, &hop, err) < 0)
+	for (size_t i = 0; i < hops.n; i++)
+		if (read_hop(k, link->ifindex, &hops.v[i].address, i < hops.n_routers,
+			    &to->next_hops, err) < 0)
 			return -1;
-		if (hop.address)
-			LIST_ADD(&to->next_hops, hop);
-		has_silent |= hop.address && !hop.answers.v;
-	}
-	if (has_silent && is_intercepted(k, link, to))
+	if (hops.n > 0 && (!k->request->is_last.v || k->request->has_silence.v) &&
+		is_intercepted(k, link, to))
 		to->is_intercepted = (struct rec_bool){true, true};
 	if (hops.n_routers == 0)
 		return 0;
 	to->router = xstrdup(ip_address_text(&hops.v[0].address).s);
-	router = next_hop_find(&to->next_hops, to->router);
-	if (!router)
-		return 0;
-	to->router_answers = router->answers;
-	to->router_mac = xstrdup_opt(router->mac);
-	return router->answers.v || hops.v[0].is_from_pod
-		       ? 0
-		       : ask_router_from_node(k, &hops.v[0].address, to, err);
+	return find_link_of_node(k, &hops.v[0], to, err);
 }

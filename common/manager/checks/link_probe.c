@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * With arp_notify and ndisc_notify the kernel announces a link's addresses when it is brought up. An
- * adapter has no carrier yet at that moment, so these packets are lost, and the kernel does not repeat
- * them when the carrier comes. It does after each change of a hardware address. To set the broadcast
- * address to its present value is such a change, and one that never reaches the driver (do_setlink(),
+ * With arp_notify and ndisc_notify the kernel announces a link's addresses after each change of a hardware address. To set the
+ * broadcast address to its present value is such a change, and one that never reaches the driver (do_setlink(),
  * net/core/rtnetlink.c). So no daemon needs a raw socket in the pod.
  */
 #include "common/manager/checks/link_probe.h"

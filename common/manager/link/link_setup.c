@@ -320,7 +320,7 @@ static void explain_small_mtu(struct nl *pod, int ifindex, struct err *err)
 			IPV6_MTU_MIN, link.numbers[LINK_MTU]);
 }
 
-static int set_addresses(const struct link_setup *s, int ifindex, struct err *err)
+static int set_addresses(const struct link_setup *s, int ifindex, bool is_v6, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 
@@ -328,13 +328,14 @@ static int set_addresses(const struct link_setup *s, int ifindex, struct err *er
 		struct link_address a;
 
 		address_of(&options->addresses.v[i], &a);
-		if (config_withholds(s->config, options->addresses.v[i].address) || add_address(s, ifindex, &a, err) == 0)
+		if (ip_prefix_is_v6(&a.local) != is_v6 || config_withholds(s->config, options->addresses.v[i].address) ||
+			add_address(s, ifindex, &a, err) == 0)
 			continue;
 		if (ip_prefix_is_v6(&a.local))
 			explain_small_mtu(s->pod, ifindex, err);
 		return err_wrap_setting(err, "interface.addresses[%zu] %s", i, options->addresses.v[i].address->text);
 	}
-	return inherits(s->config) ? inherit_addresses(s, ifindex, err) : 0;
+	return 0;
 }
 
 /* With the address the kernel deletes the routes that depend on it. A port of a bridge does not get the address back,
@@ -510,6 +511,12 @@ static bool has_routing(const struct link_setup *s)
 	       (inherits(s->config) && s->origin->routes.n + s->origin->neighbors.n > 0);
 }
 
+/* Whether a link that is up may still lack something. It then has LINK_MARK_UNFINISHED. */
+static bool goes_on_when_up(const struct link_setup *s)
+{
+	return has_routing(s) || config_interface(s->config)->addresses.n > 0;
+}
+
 static bool changes_routes(const struct link_setup *s)
 {
 	return has_changed(s, "routes") || has_changed(s, "interface.defaultRoute") ||
@@ -566,12 +573,13 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 	char unfinished[LINK_ALIAS_SIZE];
 
 	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, s->mark);
-	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, err) < 0)
+	if (set_addr_gen_mode(s, link, err) < 0 || set_addresses(s, link->ifindex, true, err) < 0 ||
+		(inherits(s->config) && inherit_addresses(s, link->ifindex, err) < 0))
 		return -1;
 	/* also if it needs no rule now: the pod may have some from before the link was lost */
 	if (s->cluster.node && config_has_routing(s->config) && nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, LINK_GROUP_CLAIMED, err) < 0)
 		return -1;
-	return bring_up(s, link, has_routing(s) ? unfinished : NULL, err);
+	return bring_up(s, link, goes_on_when_up(s) ? unfinished : NULL, err);
 }
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
@@ -594,10 +602,13 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return link->up ? 0 : set_addr_gen_mode(s, link, err);
 	if (!link->up && set_up(s, link, err) < 0)
 		return -1;
+	/* The kernel would announce an IPv4 address while the link comes up, and link_probe() announces it again. */
+	if (!link_setup_is_complete(link) && set_addresses(s, link->ifindex, false, err) < 0)
+		return -1;
 	if (link_needs_canary(s->config) && link_canary_add(s->pod, link->ifindex, err) < 0)
 		return -1;
 	if (!has_routing(s))
-		return 0;
+		return goes_on_when_up(s) ? nl_link_set_alias(s->pod, link->ifindex, s->mark, err) : 0;
 	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
 		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
 		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
@@ -762,8 +773,11 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 	const bool was_down = renew_canary(s, link, first);
 	struct err err;
 
-	if (was_down)
-		keep_first(set_addresses(s, link->ifindex, &err), &err, first);
+	if (was_down) {
+		keep_first(set_addresses(s, link->ifindex, false, &err), &err, first);
+		keep_first(set_addresses(s, link->ifindex, true, &err), &err, first);
+		keep_first(inherits(s->config) ? inherit_addresses(s, link->ifindex, &err) : 0, &err, first);
+	}
 	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);

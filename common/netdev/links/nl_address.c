@@ -147,6 +147,14 @@ bool nl_address_is_anywhere(struct nl *nl, const struct ip_prefix *address)
 	return nl_collect(nl, msg, on_any_address, &s, &s.is_found, sizeof(s.is_found), &err) < 0 || s.is_found;
 }
 
+const struct link_address *address_list_find(const struct address_list *list, const struct ip_prefix *address)
+{
+	LIST_FOR_EACH (const struct link_address, a, list)
+		if (ip_address_equal(&a->local, address))
+			return a;
+	return NULL;
+}
+
 int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err)
 {
 	return list(nl, ifindex, true, ret, err);

@@ -143,9 +143,14 @@ static int on_entry(struct nl_msg *msg, void *ctx)
 	entry->is_reachable = body->ndm_state & NUD_REACHABLE;
 	entry->is_static = body->ndm_state & (NUD_PERMANENT | NUD_NOARP) || body->ndm_flags & NTF_EXT_LEARNED ||
 			   nl_u32_or_0(attrs[NDA_FLAGS_EXT]) & NTF_EXT_MANAGED;
-	if (attrs[NDA_CACHEINFO] && (size_t)nla_len(attrs[NDA_CACHEINFO]) >= sizeof(struct nda_cacheinfo))
-		entry->confirmed_ms = ((const struct nda_cacheinfo *)nla_data(attrs[NDA_CACHEINFO]))->ndm_confirmed *
-				      UINT64_C(1000) / (uint64_t)sysconf(_SC_CLK_TCK);
+	entry->is_incomplete = body->ndm_state & NUD_INCOMPLETE;
+	entry->is_failed = body->ndm_state & NUD_FAILED;
+	if (attrs[NDA_CACHEINFO] && (size_t)nla_len(attrs[NDA_CACHEINFO]) >= sizeof(struct nda_cacheinfo)) {
+		const struct nda_cacheinfo *ticks = nla_data(attrs[NDA_CACHEINFO]);
+
+		entry->confirmed_ms = ticks->ndm_confirmed * UINT64_C(1000) / (uint64_t)sysconf(_SC_CLK_TCK);
+		entry->updated_ms = ticks->ndm_updated * UINT64_C(1000) / (uint64_t)sysconf(_SC_CLK_TCK);
+	}
 	nl_format_mac(entry->mac, attrs[NDA_LLADDR]); /* only a valid entry has it */
 	return NL_OK;
 }
@@ -158,22 +163,45 @@ int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address,
 	return nl_ask(nl, msg, on_entry, ret, err) < 0 && err->sys != ENOENT ? -1 : 0;
 }
 
-int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
+bool neighbor_entry_is_confirmed(const struct neighbor_entry *entry, uint64_t within_ms)
 {
-	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_flags = NTF_USE};
-	struct nl_msg *msg = entry_request(RTM_NEWNEIGH, NLM_F_CREATE | NLM_F_EXCL, body, address);
-
-	return nl_command(nl, msg, err) < 0 && err->sys != EEXIST ? -1 : 0;
+	return entry->is_reachable && entry->confirmed_ms < within_ms;
 }
 
-int nl_neighbor_ask(struct nl *nl, int ifindex, const struct ip_prefix *address, const char *known_mac, struct err *err)
+bool neighbor_entry_has_failed(const struct neighbor_entry *entry, uint64_t within_ms)
 {
-	struct link_neighbor neighbor = {.address = *address};
+	return entry->is_incomplete || (entry->is_failed && entry->updated_ms < within_ms);
+}
 
-	(void)snprintf(neighbor.mac, sizeof(neighbor.mac), "%s", known_mac);
-	if (*known_mac)
-		return nl_neighbor_probe(nl, ifindex, &neighbor, err);
-	if (nl_neighbor_remove(nl, ifindex, &neighbor, err) < 0)
+int nl_neighbor_use(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
+{
+	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_flags = NTF_USE};
+
+	return nl_command(nl, entry_request(RTM_NEWNEIGH, NLM_F_CREATE, body, address), err);
+}
+
+/* An entry that is used is resolved at once (neigh_add(), net/core/neighbour.c). The kernel would repeat its request after a
+ * second, so the entry is emptied again. An incomplete entry is left to the traffic that has caused it. */
+int nl_neighbor_solicit(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
+{
+	struct neighbor_entry entry;
+
+	if (nl_neighbor_get(nl, ifindex, address, &entry, err) < 0)
 		return -1;
-	return nl_neighbor_resolve(nl, ifindex, address, err);
+	if (*entry.mac || entry.is_static || entry.is_incomplete)
+		return 0;
+	if (nl_neighbor_use(nl, ifindex, address, err) < 0 || nl_neighbor_get(nl, ifindex, address, &entry, err) < 0)
+		return -1;
+	return entry.is_incomplete ? nl_neighbor_expect(nl, ifindex, address, err) : 0;
+}
+
+int nl_neighbor_forget_unresolved(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err)
+{
+	struct neighbor_entry entry;
+
+	if (nl_neighbor_get(nl, ifindex, address, &entry, err) < 0)
+		return -1;
+	if (!entry.exists || *entry.mac || entry.is_static || entry.is_incomplete)
+		return 0;
+	return nl_neighbor_remove(nl, ifindex, &(struct link_neighbor){.address = *address}, err);
 }

@@ -31,16 +31,27 @@ struct neighbor_entry {
 	bool exists;
 	bool is_static;          /* an administrator or a daemon has made it, and the kernel does not age it */
 	bool is_reachable;       /* its host has answered lately */
+	bool is_incomplete;      /* the kernel is asking all hosts for it */
+	bool is_failed;          /* the kernel has had no answer */
 	uint64_t confirmed_ms;   /* how long ago the host last answered, or a connection through it made progress */
+	uint64_t updated_ms;     /* how long ago its state changed */
 	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
 };
 int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
-/* Has the kernel send an ARP request or a neighbor solicitation, unless the address has an entry. */
-int nl_neighbor_resolve(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
-/* Has the kernel ask this host by unicast, within a tick of its clock. The entry is reachable once the host has answered. */
-int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
-/* Has the kernel ask a host now. With known_mac it asks by unicast, and the entry stays in use meanwhile; with "" it
- * asks all hosts. */
-int nl_neighbor_ask(struct nl *nl, int ifindex, const struct ip_prefix *address, const char *known_mac, struct err *err);
-/* Makes an entry without sending anything. The kernel fills it when an answer for the address arrives. */
+
+/* A host that the kernel has heard from within this time is not asked. */
+#define NEIGHBOR_FRESH_MS 5000
+bool neighbor_entry_is_confirmed(const struct neighbor_entry *entry, uint64_t within_ms);
+bool neighbor_entry_has_failed(const struct neighbor_entry *entry, uint64_t within_ms);
+
+/* Traffic depends on an entry that has a MAC address, so the next two functions leave such an entry alone. */
+
+/* Has the kernel send one ARP request or neighbor solicitation to all hosts, and keep the answer. */
+int nl_neighbor_solicit(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+int nl_neighbor_forget_unresolved(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+/* Does to an entry what a packet for its host would do. The kernel verifies a stale entry some seconds later. */
+int nl_neighbor_use(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+/* For an address without an entry: makes one without sending anything. The kernel fills it when an answer arrives. */
 int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+/* Replaces the entry, and has the kernel ask this host by unicast. Only for a namespace without traffic. */
+int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);

@@ -236,6 +236,8 @@ struct link_address {
 LIST_TYPE(address_list, struct link_address);
 #define cleanup_address_list __attribute__((cleanup(address_list_fini)))
 
+/* Whatever the length of its subnet. NULL: the list does not have it. */
+const struct link_address *address_list_find(const struct address_list *list, const struct ip_prefix *address);
 /* Whether its proto shows that the kernel has added it. Older kernels do not show that. */
 bool link_address_is_of_the_kernel(const struct link_address *a);
 /* Lists the permanent addresses of a link in the kernel's order, without those that the kernel has
