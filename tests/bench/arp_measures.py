@@ -38,12 +38,12 @@ class OfNetclaim:
         self.lan.network["mtu"] = 1400
         self.node.reload()
 
-    def wait_reported(self, kind):
+    def wait_reported(self, kind, is_present=True):
         def is_reported():
             time.sleep(0.5)  # many rows keep statd busy
-            return any(kind in kinds for kinds in self.node.problems().values())
+            return any(kind in kinds for kinds in self.node.problems().values()) == is_present
 
-        wait_for(is_reported, 60, f"the problem {kind}")
+        wait_for(is_reported, 60 + self.count, f"the news about {kind}")
 
 
 class WithDhcp(OfNetclaim):
@@ -72,7 +72,7 @@ class OfPlugin(OfNetclaim):
         pods = [self.node.world.pod() for _ in range(self.count)]
         side_by_side(add, range(self.count))
 
-    def wait_reported(self, kind):
+    def wait_reported(self, kind, is_present=True):
         """The plugin reports nothing."""
 
 
@@ -98,6 +98,7 @@ def recordings(kind, count, chosen):
         lan.set_carrier(False)
         pods.wait_reported("no-carrier")
         lan.set_carrier(True)
+        pods.wait_reported("no-carrier", is_present=False)  # statd waits whether the carrier stays
 
     def hang():
         lan.hang_router()
