@@ -18,6 +18,10 @@
  *
  * A client that waits for its earlier address asks by DISCOVER, too, before it reuses the lease unconfirmed: a server that has
  * forgotten the client does not answer its REQUEST (RFC 2131, 4.3.2).
+ *
+ * A LAN may have several servers, and an authoritative one refuses every address that is not its own. So while a lease runs,
+ * only its own server can end it (RFC 2131, 3.2 and 3.7); another one can only extend it. If the server of a stored lease is
+ * unknown, a refusal counts when the last request has had no acknowledgement, and an offer of another address does not count.
  */
 #include "ipam-dhcp/client.h"
 
@@ -83,6 +87,33 @@ void client_start(struct client *c, const struct client_id *id, struct in_addr a
 		c->state = CLIENT_REQUESTING; /* "INIT-REBOOT" of RFC 2131, 3.2 */
 }
 
+/* A server refuses only a REQUEST, and no offer ends a lease whose server is unknown. */
+void client_set_earlier(struct client *c, struct in_addr server, uint64_t ends_ms, bool is_withheld, uint64_t now_ms)
+{
+	c->server = server;
+	c->ends_ms = ends_ms;
+	c->is_withheld = is_withheld;
+	if (!server.s_addr && now_ms < ends_ms)
+		c->state = CLIENT_REQUESTING;
+}
+
+/* The times count from now, because the grant may precede the start of the clock. A stored end is never further away
+ * than the whole lease, unless a wall clock has jumped. */
+void client_resume(struct client *c, const struct client_id *id, const struct lease *lease, uint32_t left_s, uint64_t now_ms)
+{
+	const uint32_t passed_s = lease->seconds == LEASE_FOREVER ? 0 : lease->seconds - MIN(left_s, lease->seconds);
+
+	client_start(c, id, lease->address, true, now_ms);
+	c->server = c->lease.server = lease->server;
+	c->leased_ms = now_ms;
+	c->lease.seconds = lease->seconds - passed_s;
+	c->lease.rebind_s = MIN(lease->rebind_s - MIN(passed_s, lease->rebind_s), c->lease.seconds);
+	c->lease.renew_s = MIN(lease->renew_s - MIN(passed_s, lease->renew_s), c->lease.rebind_s);
+	c->is_resumed = true;
+	enter(c, CLIENT_BOUND, now_ms);
+	c->due_ms = end_of(c, c->lease.renew_s);
+}
+
 void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms)
 {
 	client_start(c, id, address, false, now_ms);
@@ -101,13 +132,21 @@ uint64_t client_lease_end(const struct client *c)
 	return c->state == CLIENT_BOUND ? end_of(c, c->lease.seconds) : c->ends_ms;
 }
 
+/* Whether the wanted address has a lease. An address in use has one until its end is known. */
+static bool lease_runs(const struct client *c, uint64_t now_ms)
+{
+	const uint64_t end_ms = client_lease_end(c);
+
+	return !c->is_over && (end_ms ? now_ms < end_ms : c->is_in_use);
+}
+
 /* The caller has set the problem. */
 static enum client_news end_lease(struct client *c)
 {
 	const bool was_over = c->is_over;
 
 	c->is_over = true;
-	c->is_withheld = false;
+	c->is_withheld = c->is_refused = false;
 	return was_over ? CLIENT_NO_NEWS : CLIENT_LOST;
 }
 
@@ -137,11 +176,24 @@ static enum client_news discover(struct client *c, uint64_t now_ms, struct reque
 	return CLIENT_SENDS;
 }
 
+/* No server has acknowledged the address that one has refused. */
+static enum client_news yield_to_refusal(struct client *c, uint64_t now_ms, struct request *ret)
+{
+	const enum client_news news = end_lease(c);
+
+	if (c->is_in_use)
+		return news;
+	c->wanted = (struct in_addr){0};
+	return discover(c, now_ms, ret);
+}
+
 /* lease.server is 0 unless it has offered the address. */
 static enum client_news ask_for_address(struct client *c, uint64_t now_ms, struct request *ret)
 {
 	if (c->tries == (c->is_withheld && !c->lease.server.s_addr ? 1 : MAX_REQUESTS)) {
 		select_anew(c, now_ms);
+		if (c->is_refused)
+			return yield_to_refusal(c, now_ms, ret);
 		if (c->lease.server.s_addr || c->ends_ms || c->is_withheld)
 			return discover(c, now_ms, ret);
 		(void)err_set(&c->problem, ERR_BUSY, "no DHCP server has confirmed the address");
@@ -311,7 +363,10 @@ static enum client_news take_offer(struct client *c, const struct lease *lease, 
 {
 	if (is_useless(c, lease))
 		return end_lease(c);
-	c->is_withheld &= c->is_in_use; /* a server has answered, so the earlier lease is not reused unconfirmed */
+	if (!c->is_in_use) { /* a server has answered, so the earlier lease is not reused unconfirmed */
+		c->is_withheld = false;
+		c->ends_ms = 0;
+	}
 	if (!c->is_in_use && is_in_set(c->of_node, lease->address)) {
 		avoid_node_address(c, lease, now_ms);
 		return CLIENT_NO_NEWS;
@@ -342,7 +397,8 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 		c->leased_ms = c->since_ms;
 	c->lease = *lease;
 	c->wanted = lease->address;
-	c->is_over = c->is_withheld = c->is_overdue = false;
+	c->server = lease->server;
+	c->is_over = c->is_withheld = c->is_overdue = c->is_refused = c->is_resumed = false;
 	c->requests = 0;
 	enter(c, CLIENT_BOUND, now_ms);
 	c->due_ms = end_of(c, lease->renew_s);
@@ -354,15 +410,44 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 static enum client_news take_refusal(struct client *c, const struct answer *answer, uint64_t now_ms)
 {
 	const bool had_lease = c->state == CLIENT_BOUND || !c->lease.server.s_addr;
+	const bool may_end = is_same(answer->lease.server, c->server) || !lease_runs(c, now_ms);
 
 	(void)err_set(&c->problem, ERR_BUSY, "DHCP server %s refuses the address%s%s",
 		lease_text(answer->lease.server).s, *answer->reason ? ": " : "", answer->reason);
+	if (had_lease && !may_end) { /* the lease's own server may still answer */
+		c->is_refused = true;
+		return CLIENT_NO_NEWS;
+	}
 	if (!c->is_in_use)
 		c->wanted = (struct in_addr){0};
 	select_anew(c, now_ms);
 	if (!had_lease)
 		c->due_ms = now_ms + pause_ms(c, c->tries);
-	return had_lease || c->is_in_use ? end_lease(c) : CLIENT_NO_NEWS;
+	return may_end && (had_lease || c->is_in_use) ? end_lease(c) : CLIENT_NO_NEWS;
+}
+
+/* A lease that seems to have ended may have been renewed since it was stored, so its server has until the second DISCOVER. */
+static bool heeds_foreign_offer(const struct client *c, const struct lease *offer, uint64_t now_ms)
+{
+	const bool awaits_own_server = c->server.s_addr && c->is_withheld;
+
+	if (lease_runs(c, now_ms))
+		return !awaits_own_server && is_same(offer->address, c->wanted);
+	return !awaits_own_server || c->tries >= WITHHELD_DISCOVERS;
+}
+
+/* Whether this server's answer counts. */
+static bool heeds(const struct client *c, const struct answer *answer, uint64_t now_ms)
+{
+	if (c->state == CLIENT_REQUESTING && c->lease.server.s_addr)
+		return is_same(answer->lease.server, c->lease.server);
+	if (is_same(answer->lease.server, c->server))
+		return true;
+	if (c->state == CLIENT_SELECTING || c->state == CLIENT_GIVING_UP)
+		return heeds_foreign_offer(c, &answer->lease, now_ms);
+	if (!c->server.s_addr)
+		return true;
+	return answer->type == DHCP_ACK && (c->state == CLIENT_BOUND || !lease_runs(c, now_ms));
 }
 
 enum client_news client_receive(struct client *c, const void *data, size_t len, uint64_t now_ms)
@@ -374,14 +459,14 @@ enum client_news client_receive(struct client *c, const void *data, size_t len, 
 	if (!c->has_asked)
 		return CLIENT_NO_NEWS;
 	rc = answer_parse(data, len, c->exchange, c->id.mac, &answer, &err);
-	if (rc < 0)
-		c->problem = err;
-	if (rc != 0)
+	if (rc > 0 || !heeds(c, &answer, now_ms))
 		return CLIENT_NO_NEWS;
+	if (rc < 0) {
+		c->problem = err;
+		return CLIENT_NO_NEWS;
+	}
 	if (c->state == CLIENT_SELECTING || c->state == CLIENT_GIVING_UP)
 		return answer.type == DHCP_OFFER ? take_offer(c, &answer.lease, now_ms) : CLIENT_NO_NEWS;
-	if (c->state == CLIENT_REQUESTING && c->lease.server.s_addr && !is_same(answer.lease.server, c->lease.server))
-		return CLIENT_NO_NEWS;
 	if (answer.type == DHCP_ACK)
 		return take_lease(c, &answer.lease, now_ms);
 	return answer.type == DHCP_NAK ? take_refusal(c, &answer, now_ms) : CLIENT_NO_NEWS;

@@ -32,8 +32,11 @@ struct client {
 	struct in_addr wanted; /* earlier address, or 0 */
 	struct lease lease;    /* requested, or had */
 	uint64_t leased_ms;    /* its times count from then */
+	bool is_resumed;       /* the lease has only what client_resume() was given */
 	/* Of the lease for the wanted address, while the client is not bound. */
 	uint64_t ends_ms; /* 0: unknown */
+	struct in_addr server; /* that has granted it, also while the client is bound; 0: unknown */
+	bool is_refused;  /* its server is unknown, and some server has refused it */
 	bool is_over;     /* it has ended, or a server has refused it */
 	bool is_withheld; /* a link waits for the address */
 
@@ -60,6 +63,12 @@ enum client_news {
 
 /* Begins to get a lease. address: an earlier one, or 0. in_use: it is in use, and a server is asked to confirm that. */
 void client_start(struct client *c, const struct client_id *id, struct in_addr address, bool in_use, uint64_t now_ms);
+
+/* Follows client_start() if the address has had a lease. server, ends_ms and is_withheld: as in struct client. */
+void client_set_earlier(struct client *c, struct in_addr server, uint64_t ends_ms, bool is_withheld, uint64_t now_ms);
+/* Goes on with the lease of an earlier process, and sends nothing before its renewal is due. lease: its address, its
+ * server and its times. left_s: until it ends. */
+void client_resume(struct client *c, const struct client_id *id, const struct lease *lease, uint32_t left_s, uint64_t now_ms);
 
 /* Begins to get a lease for a running pod whose lease of this address is over. */
 void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms);

@@ -4,7 +4,7 @@
  *	         └─ TAKE_MS: answer with the reason                       └─ the lease ends: changed(), and renew again, to seek
  *
  * A release is not answered, and only the server of the lease accepts it. So servers are first asked to confirm the
- * address: their answer says that the link works, and which server it is, also after a restart.
+ * address: their answer says that the link works, and which server it is if statd does not know that.
  */
 #include "ipam-dhcp/leases.h"
 
@@ -27,8 +27,6 @@ struct device_lease {
 	struct rpc_call *call; /* take or release that waits for a lease, or NULL */
 	unsigned asked;        /* how often for a confirmation; 0: the call is no release */
 	uv_timer_t deadline;   /* of the call */
-	bool is_lost;          /* statd knows that the address in use has no lease */
-	bool reports_all;      /* statd wants to know of each renewal, which that of release 0.4.0 does not */
 	struct device_lease *prev, *next;
 };
 
@@ -133,7 +131,7 @@ static void answer(struct device_lease *d, const struct err *err)
 /* Without a lease the address is only kept. */
 static void report_lease(const struct device_lease *d)
 {
-	const bool has_answer = d->reports_all && session_lease(d->session);
+	const bool has_answer = session_lease(d->session);
 	const bool is_sought = session_is_seeking(d->session);
 	struct address_result result = {0};
 
@@ -158,9 +156,8 @@ static void on_leased(void *ctx)
 	}
 	if (d->call)
 		answer(d, NULL);
-	else if (d->is_lost || d->reports_all)
+	else
 		report_lease(d);
-	d->is_lost = false;
 }
 
 static void on_lost(void *ctx, bool is_over)
@@ -174,7 +171,6 @@ static void on_lost(void *ctx, bool is_over)
 	}
 	(void)session_problem(d->session, &why);
 	LOG(WARN, FIELDS(F("err", why.message)), "%s has no lease for its address; asking for a new one", d->id);
-	d->is_lost = true;
 	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_over = {is_over, is_over}});
 }
 
@@ -183,22 +179,18 @@ static void on_overdue(void *ctx)
 	struct device_lease *d = ctx;
 	struct err why;
 
-	if (d->asked || !d->reports_all)
+	if (d->asked)
 		return;
 	(void)session_problem(d->session, &why);
 	d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .reason = why.message, .is_overdue = {true, true}});
 }
 
-/* The reason is for a statd of release 0.6.0, which only shows it. */
 static void on_new_mac(void *ctx)
 {
-	static char reason[] = "the pod has changed the MAC address of its interface";
 	struct device_lease *d = ctx;
 
-	if (d->asked || !d->reports_all)
-		return;
-	d->all->changed(d->all->ctx,
-		&(struct address_lost){.id = d->id, .reason = reason, .is_overdue = {true, true}, .has_new_mac = {true, true}});
+	if (!d->asked)
+		d->all->changed(d->all->ctx, &(struct address_lost){.id = d->id, .has_new_mac = {true, true}});
 }
 
 static void on_failed(void *ctx)
@@ -222,7 +214,7 @@ static void on_deadline(uv_timer_t *deadline)
 	}
 	(void)session_problem(d->session, &why);
 	if (d->asked)
-		end_release(d, &why);
+		end_release(d, session_is_refused(d->session) ? NULL : &why);
 	else
 		answer(d, &why);
 }
@@ -259,7 +251,6 @@ void leases_renew(struct leases *l, const struct address_leased *request, int *f
 
 	if (d->call)
 		refuse(d);
-	d->reports_all = request->is_withheld.set;
 	if (session_keep(d->session, fd, request, &err) < 0) {
 		rpc_reply_err(call, &err);
 		return;

@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * The leases of this node, one for each device that statd names. Nothing of them is on a disk: a server knows a device by
- * its client identifier, and confirms the address that statd names after a restart.
+ * The leases of this node, one for each device that statd names. This process stores nothing: after a restart, statd
+ * passes back the address, the terms and the remaining time of each lease.
  */
 
 #include "common/wire/rpc.h"

@@ -89,7 +89,12 @@ void session_close(struct session *s)
 
 const struct lease *session_lease(const struct session *s)
 {
-	return s->client.state == CLIENT_BOUND ? &s->client.lease : NULL;
+	return s->client.state == CLIENT_BOUND && !s->client.is_resumed ? &s->client.lease : NULL;
+}
+
+bool session_is_refused(const struct session *s)
+{
+	return s->client.is_refused;
 }
 
 bool session_is_seeking(const struct session *s)
@@ -102,20 +107,31 @@ bool session_has_substitute(const struct session *s)
 	return s->client.substitutes > 0;
 }
 
+static char *format_mac(const uint8_t mac[static MAC_SIZE])
+{
+	return xasprintf("%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
+}
+
 void session_result(const struct session *s, struct address_result *ret)
 {
-	const uint8_t *mac = s->client.id.duid_mac;
+	const struct lease *lease = &s->client.lease;
 
 	if (!session_lease(s)) {
 		*ret = (struct address_result){.is_unanswered = {true, true}};
 		strlist_printf(&ret->addresses, "%s/32", lease_text(s->client.wanted).s);
 		return;
 	}
-	lease_result(&s->client.lease, ret);
-	if (s->client.is_seeking && ret->seconds.v != LEASE_FOREVER) /* statd may ask long after the grant */
+	lease_result(lease, ret);
+	ret->terms = NEW(struct lease_terms,
+		.server = xstrdup(lease_text(lease->server).s),
+		.server_mac = format_mac(s->server_mac),
+		.seconds = {lease->seconds, true},
+		.renew_s = {lease->renew_s, true},
+		.rebind_s = {lease->rebind_s, true});
+	if (ret->seconds.v != LEASE_FOREVER) /* statd may ask long after the grant */
 		ret->seconds.v -= MIN(ret->seconds.v, (int64_t)((now_ms() - s->client.leased_ms) / 1000));
 	if (!s->client.id.text)
-		ret->client_mac = xasprintf("%02x:%02x:%02x:%02x:%02x:%02x", mac[0], mac[1], mac[2], mac[3], mac[4], mac[5]);
+		ret->client_mac = format_mac(s->client.id.duid_mac);
 }
 
 int session_problem(const struct session *s, struct err *err)
@@ -342,7 +358,7 @@ static int take_socket(struct session *s, int *fd, const char *mac, struct clien
 		memcpy(&source, link.sll_addr, MAC_SIZE);
 	s->has_frames = link.sll_protocol == htons(ETH_P_ALL);
 	if (!s->has_frames && memcmp(&source, link.sll_addr, MAC_SIZE) != 0)
-		return err_set(err, ERR_UNAVAILABLE, "the lease of a guest needs a newer netnsd: update it to the version of statd");
+		return err_set(err, ERR_INVALID, "the lease of a guest needs a socket for whole frames");
 	memcpy(s->source, &source, MAC_SIZE);
 	s->fd = take_fd(fd);
 	s->ifindex = link.sll_ifindex;
@@ -399,6 +415,14 @@ static uint64_t end_after(const struct rec_int *seconds)
 	return seconds->set ? now_ms() + (uint64_t)seconds->v * 1000 : 0;
 }
 
+/* 0: unknown. terms may be NULL. */
+static struct in_addr server_of(const struct lease_terms *terms)
+{
+	struct in_addr server;
+
+	return terms && inet_pton(AF_INET, terms->server, &server) == 1 ? server : (struct in_addr){};
+}
+
 static void set_host_name(struct client_id *id, const char *name)
 {
 	(void)snprintf(id->host_name, sizeof(id->host_name), "%s", name ? name : "");
@@ -433,8 +457,7 @@ int session_begin(struct session *s, int *fd, const struct address_device *reque
 	ip_set_fini(&s->of_node);
 	s->of_node = ip_set_parse(&request->of_node);
 	client_start(&s->client, &id, wanted, false, now_ms());
-	s->client.ends_ms = end_after(&request->seconds);
-	s->client.is_withheld = request->address != NULL;
+	client_set_earlier(&s->client, server_of(request->terms), end_after(&request->seconds), request->address != NULL, now_ms());
 	s->client.of_node = &s->of_node;
 	s->client.taken = &s->taken;
 	return watch(s, err);
@@ -455,9 +478,42 @@ static void seek_lease(struct session *s, const struct client_id *id, struct in_
 		client_decline(&s->client, now_ms());
 }
 
+/* Returns false if the request lacks something to go on with the lease. */
+static bool resume_lease(struct session *s, const struct client_id *id, struct in_addr address, const struct address_leased *request)
+{
+	const struct lease_terms *terms = request->terms;
+	struct lease lease = {.address = address, .server = server_of(terms)};
+
+	if (!lease.server.s_addr || request->seconds.v == 0 ||
+		parse_hex_pairs(terms->server_mac, s->server_mac, MAC_SIZE) != MAC_SIZE)
+		return false;
+	lease.seconds = (uint32_t)terms->seconds.v;
+	lease.renew_s = (uint32_t)terms->renew_s.v;
+	lease.rebind_s = (uint32_t)terms->rebind_s.v;
+	client_resume(&s->client, id, &lease, (uint32_t)request->seconds.v, now_ms());
+	return true;
+}
+
+/* What this process knows of the lease counts before the request: a statd may have ended before it had recorded the last report. */
+static void keep_lease(struct session *s, const struct client_id *id, struct in_addr address, const struct address_leased *request)
+{
+	const struct client *c = &s->client;
+	const bool is_bound = c->state == CLIENT_BOUND && c->lease.address.s_addr == address.s_addr;
+	const bool is_over = !is_bound && c->is_over;
+	const bool may_resume = !is_over && c->wanted.s_addr != address.s_addr; /* else it awaits a confirmation */
+	const struct in_addr server = is_bound ? c->server : server_of(request->terms);
+	uint64_t ends_ms = is_bound ? client_lease_end(c) : end_after(&request->seconds);
+
+	if (!request->is_withheld.v && (is_bound || (may_resume && resume_lease(s, id, address, request))))
+		return;
+	if (is_over || (request->seconds.set && request->seconds.v == 0))
+		ends_ms = now_ms();
+	client_start(&s->client, id, address, true, now_ms());
+	client_set_earlier(&s->client, server, ends_ms, request->is_withheld.v, now_ms());
+}
+
 int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err)
 {
-	const struct lease *lease = session_lease(s);
 	struct in_addr address;
 	struct client_id id;
 
@@ -475,16 +531,7 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		seek_lease(s, &id, address, request->seek);
 		return watch(s, err);
 	}
-	if (lease && lease->address.s_addr != address.s_addr)
-		lease = NULL;
-	if (!lease || request->is_withheld.v) {
-		/* this process has a clock that does not jump */
-		const uint64_t ends_ms = lease ? client_lease_end(&s->client) : end_after(&request->seconds);
-
-		client_start(&s->client, &id, address, true, now_ms());
-		s->client.ends_ms = request->seconds.set && request->seconds.v == 0 ? now_ms() : ends_ms;
-		s->client.is_withheld = request->is_withheld.v;
-	}
+	keep_lease(s, &id, address, request);
 	set_host_name(&s->client.id, request->host_name);
 	if (!s->client.id.is_substitute) /* the link may have another address by now */
 		memcpy(s->client.id.mac, s->source, MAC_SIZE);

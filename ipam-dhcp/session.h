@@ -30,7 +30,8 @@ void session_free(struct session *s);
 /* Both take a packet socket (netnsd/kernel/dhcp_socket.h) that is bound to the device's link, and ownership of *fd; an earlier
  * socket is closed. Get a new lease, with the earlier address if the server agrees. */
 int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
-/* Keep the lease of this address while a pod uses it. With request->seek, get any lease, or keep the one that was found so. */
+/* Keep the lease of this address while a pod uses it. Servers are asked to confirm it if the link waits for the address, or
+ * if the request lacks the lease's terms or any time that is left. With request->seek, get any lease, or keep the one that was found so. */
 int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err);
 /* Sends the last request again, before its time. */
 void session_repeat(struct session *s);
@@ -38,8 +39,10 @@ void session_repeat(struct session *s);
 void session_release(struct session *s);
 void session_close(struct session *s);
 
-/* NULL: there is none. */
+/* NULL: there is none, or no server has answered this process about it. */
 const struct lease *session_lease(const struct session *s);
+/* Whether a server has refused the address, and the client waits for another one to acknowledge it. */
+bool session_is_refused(const struct session *s);
 /* Whether the last session_keep() had request->seek. */
 bool session_is_seeking(const struct session *s);
 /* Whether the session was offered an address of the node, and asks with a substitute MAC address. */

@@ -18,8 +18,9 @@ the claim is unprepared. Only IPv4 on Ethernet is supported.
 Nodes without such claims do not need ipam-dhcp. Where ipam-dhcp runs, a second *netclaim-netnsd*(8) opens its
 sockets; _netclaim-ipam-dhcp.service_ starts that netnsd.
 
-ipam-dhcp stores nothing. After a restart, statd passes it the addresses of the running pods, and ipam-dhcp asks the
-servers to confirm them.
+ipam-dhcp stores nothing. statd records each lease with its server and its times, and passes it back after a restart of
+either daemon. A restart therefore sends nothing: the lease is renewed with its server at the usual time, also if the
+node's clock has been set meanwhile.
 
 # LEASES
 
@@ -42,15 +43,27 @@ After a boot of the node, or when a pod gets a new sandbox, ipam-dhcp asks the s
 the containers start. The pod gets its earlier address if the server agrees, and otherwise a new address. After the
 repair of a lost device, the address is set again when the server confirms it.
 
-If no server answers within 8 seconds, the earlier address is used, provided that its lease has not expired. After a boot,
+If the lease's server does not answer within 8 seconds, the earlier address is used, provided that its lease has not expired. After a boot,
 netclaim knows only the expiry time that was last written to the claim's status. That is usually the expiry time of the first lease.
+If that time has passed, the lease's server has two seconds to answer before the pod takes another server's offer.
+
+## Several servers
+
+While a lease runs, only the server that granted it can end it. ipam-dhcp ignores the refusals of other servers, and their offers
+of other addresses. If the lease's server is down, ipam-dhcp asks all servers from the rebinding time on. A server that then
+acknowledges the same address becomes the lease's server. So after you replace a server by one with another address and another
+range, pods move when their leases end.
+
+A lease that release 0.7.0 or an earlier one has stored names no server. ipam-dhcp asks all servers to confirm it, and keeps the
+server that acknowledges it. Until then, an offer of another address ends nothing. A refusal ends the lease if no acknowledgement
+comes within about 30 seconds, or within 2 seconds while the interface waits for its address.
 
 ## Losing a lease
 
 If no server answers a renewal within 8 seconds, the pod gets the problem _not-renewed_ and the Event _LeaseLost_. The pod
 keeps its address, and ipam-dhcp repeats the renewal each minute.
 
-If the lease ends, or a server refuses the address of a running pod or offers another address, the address and its routes are
+If the lease ends, or its server refuses the address of a running pod or offers another address, the address and its routes are
 removed from the pod. The pod gets the problem _no-lease_ and the Event _LeaseLost_, and the condition _NetworkReady_ is
 _False_, until the pod has a new lease.
 
@@ -100,8 +113,8 @@ A lease is not released when its pod ends if all of the following is true. The n
 - A StatefulSet owns the pod, or the interface belongs to a command of *netclaim-run*(1). With a claims directory, statd reads
   the pod's owner from a Pod in that directory.
 
-All other leases are released. In two cases the release does not happen, and the lease expires on the server instead: no
-server answers within 2.4 seconds, or statd was killed during the request and the claim is deleted
+All other leases are released. In two cases the release does not happen, and the lease expires on the server instead: its
+server does not answer within 2.4 seconds, or statd was killed during the request and the claim is deleted
 before the next request.
 
 # WHAT THE SERVER SEES

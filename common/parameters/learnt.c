@@ -21,6 +21,21 @@ PARTS_OF(address_fact_fields){
 static REC_DESC(rec_address_fact, struct address_fact, "an origin", address_fact_fields, NULL,
 	"the origin of an address");
 
+PARTS_OF(lease_terms_fields){
+	PARAMETER_PART(NULL, REC_STR(struct lease_terms, server, "server", REC_REQUIRED, 0,
+				     check_ip_address, "that has granted the lease")),
+	PARAMETER_PART(NULL, REC_STR(struct lease_terms, server_mac, "serverMAC", REC_REQUIRED,
+				     0, check_mac, "of the server or its relay")),
+	PARAMETER_PART(NULL, REC_INT(struct lease_terms, seconds, "seconds", REC_REQUIRED, 0,
+				     UINT32_MAX, "from the grant to the end")),
+	PARAMETER_PART(NULL, REC_INT(struct lease_terms, renew_s, "renew", REC_REQUIRED, 0,
+				     UINT32_MAX, "seconds until the server is asked")),
+	PARAMETER_PART(NULL, REC_INT(struct lease_terms, rebind_s, "rebind", REC_REQUIRED, 0,
+				     UINT32_MAX, "seconds until all servers are asked")),
+};
+REC_DESC(rec_lease_terms, struct lease_terms, "terms of a lease", lease_terms_fields, NULL,
+	"the server and the times of a DHCP lease");
+
 PARTS_OF(learnt_fields){
 	PARAMETER_PART("learnt routes $",
 		REC_BOOL(struct learnt, routes, "routes", REC_OPTIONAL,
@@ -51,6 +66,9 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_INT(struct learnt, lease_end, "leaseEnd", REC_OPTIONAL, 0, INT64_C(1) << 52,
 			"in seconds of 1970; a renewal may have extended it")),
+	PARAMETER_PART(NULL,
+		REC_SUB(struct learnt, lease_terms, "leaseTerms", REC_OPTIONAL,
+			struct lease_terms, &rec_lease_terms, "of the last grant or renewal")),
 	PARAMETER_PART(NULL, REC_BOOL(struct learnt, is_withheld, "leaseWithheld", REC_OPTIONAL,
 				     "the link is without the address until it has a lease")),
 	PARAMETER_PART(

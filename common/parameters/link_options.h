@@ -197,6 +197,13 @@ struct address_fact {
 	struct REC_ENUM_OF(enum address_origin) origin;
 };
 
+/* Who has granted a DHCP lease, and for how long. With these and the end of the lease, a client can go on after a restart. */
+struct lease_terms {
+	char *server;     /* its identifier */
+	char *server_mac; /* of the server, or of the relay through which it answers */
+	struct rec_int seconds, renew_s, rebind_s; /* from the grant to the end, to T1 and to T2 of RFC 2131, 4.4.5 */
+};
+
 /* What statd knows of a link beyond its claim's parameters. It is stored with them, and no claim can set it. */
 struct learnt {
 	/* true: the routes are from a pool, a plugin or a DHCP server; false: there are to be none from there */
@@ -219,6 +226,7 @@ struct learnt {
 	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
 	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
+	struct lease_terms *lease_terms; /* NULL: the lease is of release 0.7.0 or earlier */
 	struct rec_bool is_withheld; /* the link is to be without the address: statd/upkeep/leases.h */
 	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
 	struct rec_bool returns; /* the same client is expected back; unset: the lease is of a release that did not ask */
@@ -264,7 +272,7 @@ struct device_config {
 	struct learnt *learnt;
 };
 extern const struct rec_desc rec_device_config, rec_address_option, rec_route_option, rec_rule_option, rec_neighbor_option,
-	rec_ethtool_options, rec_learnt;
+	rec_ethtool_options, rec_learnt, rec_lease_terms;
 extern const struct rec_desc rec_parameters; /* the fields that a claim can set */
 
 /* The text of `driver`. */

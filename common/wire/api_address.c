@@ -40,7 +40,8 @@ RECORD(rec_address_result, struct address_result, "addresses", NULL, "what the d
 		"that a DHCP server names"),
 	REC_STR(struct address_result, client_mac, "clientMAC", REC_OPTIONAL, 0, check_mac,
 		"in the client identifier, if the request has an IAID"),
-	REC_INT(struct address_result, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "of a DHCP lease"),
+	REC_INT(struct address_result, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of a DHCP lease"),
+	REC_SUB(struct address_result, terms, "terms", REC_OPTIONAL, struct lease_terms, &rec_lease_terms, "of that lease"),
 	REC_BOOL(struct address_result, is_unanswered, "unanswered", REC_OPTIONAL,
 		"no DHCP server has answered, and the earlier lease still runs"));
 
@@ -81,6 +82,7 @@ RECORD(rec_address_device, struct address_device, "device", NULL, "a device with
 		"the client identifier is the MAC address alone"),
 	REC_STR(struct address_device, address, "address", REC_OPTIONAL, 0, check_ip_prefix, "of an earlier lease"),
 	REC_INT(struct address_device, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "how long the earlier lease is still valid"),
+	REC_SUB(struct address_device, terms, "terms", REC_OPTIONAL, struct lease_terms, &rec_lease_terms, "of the earlier lease"),
 	REC_INT(struct address_device, vlan, "vlan", REC_OPTIONAL, 1, 4094, "the VLAN of the device, which an error names"));
 
 RECORD(rec_address_seek, struct address_seek, "search", NULL, "how a link without a lease gets a new one",
@@ -99,8 +101,10 @@ RECORD(rec_address_leased, struct address_leased, "address", NULL,
 		"as in address.lease"),
 	REC_BOOL(struct address_leased, has_plain_id, "plainClientID", REC_OPTIONAL, "as in address.lease"),
 	REC_INT(struct address_leased, seconds, "seconds", REC_OPTIONAL, 0, UINT32_MAX, "that are left of the lease"),
+	REC_SUB(struct address_leased, terms, "terms", REC_OPTIONAL, struct lease_terms, &rec_lease_terms,
+		"from the last answer; unset: servers are asked to confirm the address"),
 	REC_BOOL(struct address_leased, is_withheld, "withheld", REC_OPTIONAL,
-		"the link waits for the address. If present, even as false, address.lost reports renewals too"),
+		"the link waits for the address"),
 	REC_SUB(struct address_leased, seek, "seek", REC_OPTIONAL, struct address_seek, &rec_address_seek,
 		"the lease has ended, and the next one may have another address"),
 	REC_STR(struct address_leased, mac, "mac", REC_OPTIONAL, 0, check_mac,
@@ -122,4 +126,4 @@ RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that 
 
 RECORD(rec_address_renewed, struct address_renewed, "kept lease", NULL, "answer to address.renew",
 	REC_SUB(struct address_renewed, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,
-		"the server's last answer; unset: it has yet to confirm the address"));
+		"the server's last answer; unset: this process has had none for the lease"));

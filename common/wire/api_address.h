@@ -25,7 +25,8 @@ struct address_result {
 	struct rec_int mtu;
 	struct strlist dns_servers;
 	char *client_mac;       /* if the request has an IAID */
-	struct rec_int seconds; /* of the lease */
+	struct rec_int seconds; /* that are left of the lease */
+	struct lease_terms *terms;
 	struct rec_bool
 		is_unanswered; /* no server has answered, so this is the earlier lease; only addresses is set */
 };
@@ -57,8 +58,9 @@ struct address_device {
 	struct rec_bool
 		has_plain_id; /* the client identifier is the MAC address alone: RFC 2132, 9.14 */
 	char *address; /* of an earlier lease, which is asked for; NULL: there was none */
-	struct rec_int seconds; /* that are left of it; unset: unknown */
-	struct rec_int vlan;    /* whose tags the node adds; only for the advice in an error */
+	struct rec_int seconds;    /* that are left of it; unset: unknown */
+	struct lease_terms *terms; /* of it; NULL: unknown */
+	struct rec_int vlan; /* whose tags the node adds; only for the advice in an error */
 };
 /* A link that has lost its lease gets any address, which statd checks before the link has it. */
 struct address_seek {
@@ -72,15 +74,16 @@ struct address_leased {
 	char *client_mac;
 	char *host_name;
 	struct rec_bool has_plain_id;
-	struct rec_int seconds; /* that are left of the lease; unset: unknown */
+	struct rec_int seconds;    /* that are left of the lease; unset: unknown */
+	struct lease_terms *terms; /* NULL: unknown */
 	struct rec_bool
 		is_withheld; /* the link waits for the address, so a server is asked at once */
 	struct address_seek *seek; /* NULL: only this address is of use */
 	char *mac; /* from which all frames are sent; NULL: the link's present address */
 };
 struct address_renewed {
-	struct address_result
-		*lease; /* the server's last answer; NULL: it has yet to confirm the address */
+	struct address_result *
+		lease; /* the server's last answer; NULL: this process has had none for the lease */
 };
 struct address_lost {
 	char *id, *reason; /* NULL: there is a lease */
@@ -92,5 +95,5 @@ struct address_lost {
 		seconds; /* without a reason: of the lease, if a server has just granted it */
 	struct address_result *lease; /* that server's answer, or NULL */
 	struct rec_bool is_sought;    /* it is a new lease, which statd has yet to accept */
-	struct rec_bool has_new_mac;  /* with is_overdue: the client waits for address.renew */
+	struct rec_bool has_new_mac;  /* the client waits for address.renew */
 };

@@ -297,6 +297,8 @@ FIELDS_OF(alloc_row_fields){
 		"why it could not be freed"),
 	REC_STR(struct alloc_row, leased, "LeasedIP", REC_OPTIONAL, 0, check_ip_prefix,
 		"its address from a DHCP server"),
+	REC_INT(struct alloc_row, lease_end_ms, "LeaseEndMonotonic", REC_OPTIONAL, 0, INT64_C(1) << 52,
+		"the end of its lease, in milliseconds of this boot's monotonic clock"),
 	REC_BOOL(struct alloc_row, is_bridged, "Bridged", REC_OPTIONAL, "its link is a port of a bridge in the pod"),
 	REC_BOOL(struct alloc_row, is_probed, "Probed", REC_OPTIONAL, "no host has answered for its addresses, which no pod has used yet"),
 	REC_BOOL(struct alloc_row, is_lease_new, "LeaseIsNew", REC_OPTIONAL, "no pod has used that address yet"),

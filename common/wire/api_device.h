@@ -289,6 +289,8 @@ struct alloc_row {
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
+	struct rec_int
+		lease_end_ms; /* of that lease, by now_ms(); unset: only the wall clock's end is known */
 	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
 	struct file_numbers files; /* statd/allocations/given_files.h */

@@ -144,11 +144,7 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 								    : STEP_LEASE;
 	struct err failure;
 
-	if (err && err->kind == ERR_NO_METHOD) {
-		(void)err_set(&failure, ERR_UNAVAILABLE,
-			"conflictDetection needs a newer netnsd: update it to the version of statd");
-		dhcp_failed(g, a, &failure);
-	} else if (err)
+	if (err)
 		dhcp_failed(g, a, err);
 	else if (enter(g, a, fds[0], &failure) < 0)
 		dhcp_failed(g, a, &failure);
@@ -313,7 +309,7 @@ static int learn_lease(struct goal *g, struct alloc_row *row,
 	learnt->lease = rec_ip_new(row->leased);
 	learnt->returns.v &= is_stable_client(row->config, result->client_mac);
 	str_replace(&learnt->client_mac, result->client_mac);
-	learnt->lease_end = lease_end_after(result->seconds);
+	lease_set_granted(row, result);
 	host_name = row_host_name(g->s, row);
 	str_replace(&learnt->host_name, host_name);
 	return rc;
@@ -620,6 +616,7 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.seconds = method == API_ADDRESS_RENEW ? seconds_of(g->s, row)
 						       : (struct rec_int){0},
+		.terms = learnt_of(row->config)->lease_terms,
 		.is_withheld = {method == API_ADDRESS_RENEW &&
 					config_withholds_lease(row->config),
 			true},
@@ -674,6 +671,7 @@ void step_lease(struct goal *g, struct allocation *a)
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.address = row->leased,
 		.seconds = seconds_of(g->s, row),
+		.terms = learnt_of(row->config)->lease_terms,
 		.vlan = {alloc_row_host_vlan(row), alloc_row_host_vlan(row) > 0},
 	};
 	cleanup_ip_set struct ip_set of_node = {0};

@@ -12,16 +12,34 @@
 
 /* --- the end of a lease ------------------------------------------------------------------- */
 
-struct rec_int lease_end_after(struct rec_int seconds)
+void lease_set_granted(struct alloc_row *row, const struct address_result *answer)
 {
-	return (struct rec_int){seconds.set ? wall_ms() / 1000 + seconds.v : 0, seconds.set};
+	struct learnt *learnt = config_learnt(row->config);
+	const struct rec_int left = answer->seconds;
+
+	learnt->lease_end =
+		(struct rec_int){left.set ? wall_ms() / 1000 + left.v : 0, left.set};
+	row->lease_end_ms =
+		(struct rec_int){left.set ? (int64_t)now_ms() + left.v * 1000 : 0, left.set};
+	if (learnt->lease_terms)
+		rec_fini(&rec_lease_terms, learnt->lease_terms);
+	free(take_ptr(learnt->lease_terms));
+	if (!answer->terms)
+		return;
+	learnt->lease_terms = xcalloc(1, sizeof(*learnt->lease_terms));
+	rec_copy(&rec_lease_terms, learnt->lease_terms, answer->terms);
 }
 
+/* The end 0 is no time, but says that the lease is over. A wall clock that was set back cannot add more than the whole lease. */
 struct rec_int lease_seconds_left(const struct alloc_row *row)
 {
-	const struct rec_int end = learnt_of(row->config)->lease_end;
+	const struct learnt *learnt = learnt_of(row->config);
+	const int64_t most = learnt->lease_terms ? learnt->lease_terms->seconds.v : UINT32_MAX;
+	const int64_t left = learnt->lease_end.v && row->lease_end_ms.set
+				     ? (row->lease_end_ms.v - (int64_t)now_ms() + 999) / 1000
+				     : learnt->lease_end.v - wall_ms() / 1000;
 
-	return (struct rec_int){MIN(MAX(end.v - wall_ms() / 1000, 0), UINT32_MAX), end.set};
+	return (struct rec_int){MIN(MAX(left, 0), most), learnt->lease_end.set};
 }
 
 static bool has_ended(const struct alloc_row *row)
@@ -168,7 +186,7 @@ void lease_set_lacking(struct goal *g, struct allocation *a, const char *why)
 
 void lease_set_found(struct goal *g, struct alloc_row *row)
 {
-	config_learnt(row->config)->lease_end = lease_end_after(row->offer->seconds);
+	lease_set_granted(row, row->offer);
 	finding_report_end(g->s, row, "it has a DHCP lease again");
 }
 
@@ -244,15 +262,22 @@ void lease_take_answer(
 	const struct alloc_row *now = allocation_row(g, a);
 	const struct ip_prefix leased = ip_prefix_from(now->leased),
 			       granted = ip_prefix_from(answer ? answer->addresses.v[0] : NULL);
+	const struct lease_terms *before = learnt_of(now->config)->lease_terms;
 	struct alloc_row row;
 
-	if (!answer || !ip_address_equal(&leased, &granted) ||
-		(now->offer && has_same_settings(now->offer, answer)))
+	if (!answer || !ip_address_equal(&leased, &granted))
 		return;
+	/* after a boot, only the status can name the server */
+	if (answer->terms && (!before || !str_equal(before->server, answer->terms->server)))
+		allocation_changes_status(a, STATUS_DELAY_MS);
 	allocation_take(g, a, &row);
-	row_set_offer(&row, answer);
+	if (!config_withholds_lease(row.config))
+		lease_set_granted(&row, answer);
+	if (!row.offer || !has_same_settings(row.offer, answer)) {
+		row_set_offer(&row, answer);
+		a->claim->chores |= DUE(STEP_UPDATE);
+	}
 	(void)allocation_put(g, a, &row);
-	a->claim->chores |= DUE(STEP_UPDATE);
 }
 
 /* A new link that only waits for the server to confirm a running lease has had no Event. */
@@ -274,8 +299,8 @@ static void take_lease_back(struct goal *g, struct allocation *a, struct alloc_r
 	if (config_withholds_lease(row->config))
 		a->claim->chores |= DUE(STEP_UPDATE);
 	lease_set_withheld(row, false);
-	if (news->seconds.set)
-		config_learnt(row->config)->lease_end = lease_end_after(news->seconds);
+	if (news->lease)
+		lease_set_granted(row, news->lease);
 	set_no_lease(a, row, NULL);
 	set_not_renewed(g, a, row, news->reason);
 }

@@ -10,6 +10,9 @@
  *	a new sandbox, as after a boot  withheld while the attach asks for a lease, which may have another address
  *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
  *
+ * The row has the lease's terms and end, with which a restarted ipam-dhcp goes on without asking. The end is stored twice:
+ * by the monotonic clock for this boot, and by the wall clock for the claim's status, which outlasts the boot.
+ *
  * A running pod gets its new lease by these steps. ipam-dhcp asks the server while no goal runs, so that none has to wait.
  * ASK is the node's probe for a conflict, and ASK_ALONE that of the pod's link:
  *
@@ -32,7 +35,7 @@ void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *e
 /* Keeps a report of ipam-dhcp for the claim's next settle, which calls lease_take_news(). */
 void lease_add_news(struct node_claim *claim, const struct address_lost *news);
 void lease_take_news(struct goal *g, struct allocation *a);
-/* Has the link updated if the server's answer to a renewal has other routes or another MTU. answer may be NULL. */
+/* Stores the server's answer to a renewal, and has the link updated if it has other routes or another MTU. answer may be NULL. */
 void lease_take_answer(
 	struct goal *g, struct allocation *a, const struct address_result *answer);
 /* Forgets the reports about an allocation's earlier lease. */
@@ -59,6 +62,7 @@ bool lease_is_due(const struct allocation *a, const struct alloc_row *row);
 /* Changes the copy of a row. Its link follows by STEP_UPDATE. */
 void lease_set_withheld(struct alloc_row *row, bool is_withheld);
 
-/* Converts between the end of a lease in a row, and the seconds until then that ipam-dhcp uses. Unset stays unset. */
-struct rec_int lease_end_after(struct rec_int seconds);
+/* Gives the copy of a row the terms and the end of this answer's lease. */
+void lease_set_granted(struct alloc_row *row, const struct address_result *answer);
+/* Unset: the end is unknown. */
 struct rec_int lease_seconds_left(const struct alloc_row *row);

@@ -105,6 +105,7 @@ def test_child_keeps_its_address_and_returns_it(procs, rundir, world, old, new, 
         assert (link_in(use.pod)["ifindex"], addresses_of(use.pod)) == (index, [address])
         assert reaches(use.pod, ROUTER[0])
         assert [(row["State"], row.get("Problem")) for row in node.rows()] == [("attached", None)]
+        wait_for(lambda: not server or "leaseTerms" in str(node.records()), what="the server")
     assert {name for name in world.node.links() if not name.startswith("pod")} == links
     assert node.records() == {}
     wait_for(lambda: not [*rundir.glob(f"cni/*/{address}"), *rundir.glob("ipam/*.json")])

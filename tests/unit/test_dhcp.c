@@ -272,7 +272,6 @@ START_TEST(refused_renewal)
 }
 END_TEST
 
-/* After a restart only the address is known. */
 /* A client to which each of its MAC addresses gets 10.0.0.2, the node's address. */
 static struct client offered_only_the_node(void)
 {
@@ -342,6 +341,7 @@ START_TEST(renewal_of_a_substitute_asks_for_a_broadcast)
 }
 END_TEST
 
+/* Of a stored lease only the address is known. */
 START_TEST(confirmation)
 {
 	struct client c;
@@ -358,6 +358,178 @@ START_TEST(confirmation)
 		expect_sent(&c, DHCP_REQUEST, ALL, c.due_ms);
 	ck_assert_int_eq(client_wake(&c, c.due_ms, &sent, &sent_to), CLIENT_LOST);
 	expect_sent(&c, DHCP_DISCOVER, ALL, c.due_ms);
+}
+END_TEST
+
+/* --- a stored lease, and a second server -------------------------------------------------- */
+
+#define OWN     "10.0.0.1"
+#define FOREIGN "10.0.0.2"
+#define SAME    "10.0.0.7"
+#define OTHER   "10.0.0.8"
+#define SECOND  UINT64_C(1000)
+
+/* At time 0, which may be earlier than the lease is old. */
+static struct client resumed(uint32_t seconds, uint32_t left_s)
+{
+	const bool ends = seconds != LEASE_FOREVER;
+	struct client c;
+
+	client_resume(&c, &id,
+		&(struct lease){.address = ip(SAME), .server = ip(OWN), .seconds = seconds,
+			.renew_s = ends ? 1800 : seconds, .rebind_s = ends ? 3150 : seconds},
+		left_s, 0);
+	return c;
+}
+
+static const struct {
+	uint32_t left_s, first_s, end_s;
+	const char *to;
+} resumptions[] = {
+	{3600, 1800, 3600, OWN},
+	{1801, 1, 1801, OWN},
+	{1800, 0, 1800, OWN},
+	{451, 0, 451, OWN},
+	{450, 0, 450, ALL},
+	{1, 0, 1, ALL},
+	{90000, 1800, 3600, OWN}, /* the wall clock was set back */
+};
+
+START_TEST(resumed_lease_is_renewed_at_its_time)
+{
+	struct client c = resumed(LEASE_S, resumptions[_i].left_s);
+
+	ck_assert_uint_eq(c.due_ms, resumptions[_i].first_s * SECOND);
+	ck_assert_uint_eq(client_lease_end(&c), resumptions[_i].end_s * SECOND);
+	expect_sent(&c, DHCP_REQUEST, resumptions[_i].to, c.due_ms);
+	ck_assert_uint_eq(sent.own.s_addr, ip(SAME).s_addr);
+	ck_assert_uint_eq(sent.wanted.s_addr | sent.server.s_addr, 0);
+	ck_assert_int_eq(answer(&c, DHCP_ACK, SAME, resumptions[_i].first_s * SECOND), CLIENT_LEASED);
+	ck_assert(!c.is_resumed);
+}
+END_TEST
+
+START_TEST(resumed_lease_without_an_end_is_never_renewed)
+{
+	ck_assert_uint_eq(resumed(LEASE_FOREVER, LEASE_FOREVER - 500).due_ms, UINT64_MAX);
+}
+END_TEST
+
+enum situation { RENEWING, REBINDING, RESTART, REPAIR, SANDBOX, RELEASE };
+
+/* A client at time 0 whose lease runs. server: as it was stored. */
+static struct client in_situation(enum situation situation, const char *server)
+{
+	struct client c;
+
+	if (situation == RENEWING || situation == REBINDING)
+		return resumed(LEASE_S, situation == RENEWING ? 1800 : 400);
+	client_start(&c, &id, ip(SAME), situation != SANDBOX, 0);
+	client_set_earlier(&c, ip(server), situation == RELEASE ? 0 : 400 * SECOND,
+		situation == REPAIR || situation == SANDBOX, 0);
+	return c;
+}
+
+#define UNKNOWN "0.0.0.0"
+#define SILENT  0
+
+/* One server answers each REQUEST and each DISCOVER in the same way. */
+static const struct dialogue {
+	enum situation situation;
+	const char *stored, *server;
+	enum message_type to_request;
+	const char *offer;     /* NULL: none */
+	enum client_news news; /* the first that is not CLIENT_OVERDUE */
+	uint32_t least_s, most_s;
+	const char *address; /* of a new lease */
+} dialogues[] = {
+	{RENEWING, OWN, OWN, DHCP_NAK, NULL, CLIENT_LOST, 0, 0, NULL},
+	{RENEWING, OWN, FOREIGN, DHCP_NAK, OTHER, CLIENT_LOST, 1800, 1800, NULL},
+	{REBINDING, OWN, OWN, DHCP_NAK, NULL, CLIENT_LOST, 0, 0, NULL},
+	{REBINDING, OWN, FOREIGN, DHCP_NAK, OTHER, CLIENT_LOST, 400, 400, NULL},
+	{REBINDING, OWN, FOREIGN, DHCP_ACK, NULL, CLIENT_LEASED, 0, 0, SAME},
+
+	{REPAIR, OWN, OWN, DHCP_ACK, NULL, CLIENT_LEASED, 0, 0, SAME},
+	{REPAIR, OWN, OWN, DHCP_NAK, NULL, CLIENT_LOST, 0, 0, NULL},
+	{REPAIR, OWN, OWN, SILENT, OTHER, CLIENT_LOST, 1, 2, NULL},
+	{REPAIR, OWN, FOREIGN, DHCP_NAK, OTHER, CLIENT_KEPT, 6, 8, NULL},
+	{REPAIR, OWN, FOREIGN, DHCP_ACK, SAME, CLIENT_KEPT, 6, 8, NULL},
+	{SANDBOX, OWN, OWN, DHCP_ACK, OTHER, CLIENT_LEASED, 0, 0, OTHER},
+	{SANDBOX, OWN, FOREIGN, DHCP_ACK, OTHER, CLIENT_KEPT, 5, 6, NULL},
+	{RELEASE, OWN, OWN, DHCP_NAK, NULL, CLIENT_LOST, 0, 0, NULL},
+	{RELEASE, OWN, FOREIGN, DHCP_NAK, NULL, CLIENT_LOST, 25, 31, NULL}, /* as without an answer */
+
+	/* a lease that names no server */
+	{RESTART, UNKNOWN, OWN, DHCP_ACK, NULL, CLIENT_LEASED, 0, 0, SAME},
+	{RESTART, UNKNOWN, OWN, DHCP_NAK, OTHER, CLIENT_LOST, 25, 31, NULL},
+	{RESTART, UNKNOWN, FOREIGN, SILENT, OTHER, CLIENT_LOST, 400, 400, NULL},
+	{REPAIR, UNKNOWN, OWN, DHCP_NAK, OTHER, CLIENT_LOST, 1, 2, NULL},
+	{REPAIR, UNKNOWN, FOREIGN, SILENT, OTHER, CLIENT_KEPT, 6, 8, NULL},
+	{SANDBOX, UNKNOWN, OWN, DHCP_ACK, OTHER, CLIENT_LEASED, 0, 0, SAME},
+	{SANDBOX, UNKNOWN, FOREIGN, SILENT, OTHER, CLIENT_KEPT, 6, 8, NULL},
+};
+
+START_TEST(only_its_own_server_ends_a_lease)
+{
+	const struct dialogue *d = &dialogues[_i];
+	struct client c = in_situation(d->situation, d->stored);
+	enum client_news news = CLIENT_NO_NEWS;
+	uint64_t now = 0;
+
+	while (news == CLIENT_NO_NEWS || news == CLIENT_SENDS || news == CLIENT_OVERDUE) {
+		now = MAX(now, c.due_ms);
+		ck_assert_uint_le(now, d->most_s * SECOND);
+		news = client_wake(&c, now, &sent, &sent_to);
+		if (news == CLIENT_SENDS && sent.type == DHCP_DISCOVER && d->offer)
+			news = answer_from(&c, DHCP_OFFER, d->offer, d->server, now);
+		else if (news == CLIENT_SENDS && sent.type == DHCP_REQUEST && d->to_request != SILENT)
+			news = answer_from(&c, d->to_request, sent.server.s_addr ? d->offer : SAME, d->server, now);
+	}
+	ck_assert_int_eq(news, d->news);
+	ck_assert_uint_ge(now, d->least_s * SECOND);
+	if (!d->address)
+		return;
+	ck_assert_uint_eq(c.lease.address.s_addr, ip(d->address).s_addr);
+	ck_assert_uint_eq(c.server.s_addr, ip(d->server).s_addr);
+}
+END_TEST
+
+START_TEST(acknowledgement_wins_over_an_earlier_refusal)
+{
+	struct client c = in_situation((enum situation)_i, UNKNOWN);
+
+	expect_sent(&c, DHCP_REQUEST, ALL, 0);
+	ck_assert_int_eq(answer_from(&c, DHCP_NAK, UNKNOWN, FOREIGN, 0), CLIENT_NO_NEWS);
+	ck_assert_int_eq(answer_from(&c, DHCP_ACK, SAME, OWN, SECOND), CLIENT_LEASED);
+	ck_assert_int_eq(c.problem.kind, ERR_NONE);
+}
+END_TEST
+
+START_TEST(new_sandbox_takes_another_address_after_an_unopposed_refusal)
+{
+	struct client c = in_situation(SANDBOX, UNKNOWN);
+
+	expect_sent(&c, DHCP_REQUEST, ALL, 0);
+	ck_assert_int_eq(answer(&c, DHCP_NAK, UNKNOWN, 0), CLIENT_NO_NEWS);
+	expect_sent(&c, DHCP_DISCOVER, ALL, 2 * SECOND);
+	(void)answer(&c, DHCP_OFFER, OTHER, 2 * SECOND);
+	expect_sent(&c, DHCP_REQUEST, ALL, 2 * SECOND);
+	ck_assert_int_eq(answer(&c, DHCP_ACK, OTHER, 2 * SECOND), CLIENT_LEASED);
+}
+END_TEST
+
+/* As after a boot, when the status has only the end of the first lease. */
+START_TEST(server_of_an_ended_lease_is_heard_first)
+{
+	struct client c;
+
+	client_start(&c, &id, ip(SAME), false, SECOND);
+	client_set_earlier(&c, ip(OWN), SECOND, true, SECOND);
+	expect_sent(&c, DHCP_DISCOVER, ALL, SECOND);
+	(void)answer_from(&c, DHCP_OFFER, OTHER, FOREIGN, SECOND);
+	expect_sent(&c, DHCP_DISCOVER, ALL, 3 * SECOND);
+	(void)answer_from(&c, DHCP_OFFER, OTHER, FOREIGN, 3 * SECOND);
+	expect_sent(&c, DHCP_REQUEST, ALL, 3 * SECOND);
 }
 END_TEST
 
@@ -500,6 +672,12 @@ int main(void)
 	tcase_add_test(client, search_returns_from_a_substitute);
 	tcase_add_test(client, refused_renewal);
 	tcase_add_test(client, confirmation);
+	tcase_add_loop_test(client, resumed_lease_is_renewed_at_its_time, 0, ARRAY_SIZE(resumptions));
+	tcase_add_test(client, resumed_lease_without_an_end_is_never_renewed);
+	tcase_add_loop_test(client, only_its_own_server_ends_a_lease, 0, ARRAY_SIZE(dialogues));
+	tcase_add_loop_test(client, acknowledgement_wins_over_an_earlier_refusal, RESTART, RELEASE + 1);
+	tcase_add_test(client, new_sandbox_takes_another_address_after_an_unopposed_refusal);
+	tcase_add_test(client, server_of_an_ended_lease_is_heard_first);
 	tcase_add_test(client, only_addresses_of_the_node);
 	tcase_add_test(client, slower_server_with_another_address);
 	tcase_add_test(client, stored_substitutes);

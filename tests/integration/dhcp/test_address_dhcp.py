@@ -184,15 +184,15 @@ def test_ipam_dhcp_is_away(node, server):
 
 
 def test_restarts_while_a_pod_runs(node, server):
-    """The server is asked to confirm the address, without a new request for one."""
-    server.start()
+    """The lease is renewed, without a new request for one."""
+    server.start("--dhcp-option=58,3", "--dhcp-option=59,5", lease="2m")
     address = node.prepare()
     with Pod() as pod:
         node.attach(pod)
         discovers, acks = server.count("DHCPDISCOVER"), server.count("DHCPACK")
         node.dhcp.kill()
         node.start_ipam_dhcp()
-        wait_for(lambda: server.count("DHCPACK") > acks, 10, "the confirmation")
+        wait_for(lambda: server.count("DHCPACK") > acks, 10, "a renewal")
         assert server.count("DHCPDISCOVER") == discovers
         node.detach()
     node.unprepare()

@@ -38,6 +38,10 @@ class DhcpCaller(FakeStatd):
         before.closed.wait(10)
         self.dhcp = self.start_dhcp()
 
+    def losses(self):
+        """The reports so far, except those of renewals."""
+        return [report for report in list(self.lost.queue) if "reason" in report]
+
     def call(self, method, netns, device=DEVICE, **more):
         """With a packet socket of the link "pod"."""
         _, fds = self.netnsd.call_fds("netns.socket", {"protocol": "dhcp", "ifName": "pod"}, [netns.fd])
@@ -70,13 +74,15 @@ def test_lease(statd, server, pod):
     server.start("--dhcp-option=121,10.0.0.0/8,10.8.0.2,0.0.0.0/0,10.8.0.1")
     got = statd.call("address.lease", pod)
     address = server.given()[DEVICE]
-    assert got == {"addresses": [f"{address}/24"], "seconds": 3600,
+    terms = {"server": SERVER, "serverMAC": server.netns.links()["port"]["address"], "seconds": 3600, "renew": 1800, "rebind": 3150}
+    assert 3590 < got.pop("seconds") <= 3600
+    assert got == {"addresses": [f"{address}/24"], "terms": terms,
                    "routes": [{"destination": "10.0.0.0/8", "gateway": "10.8.0.2"}, {"destination": "0.0.0.0/0", "gateway": SERVER}]}
     # another device has another one, and the first the same again, also from a process that knows nothing of it
     other = statd.call("address.lease", pod, "other.eth1")["addresses"]
     assert other != got["addresses"]
     statd.restart()
-    assert statd.call("address.lease", pod) == got
+    assert statd.call("address.lease", pod)["addresses"] == got["addresses"]
     statd.call("address.release", pod, address=got["addresses"][0])
     wait_for(lambda: server.given().keys() == {"other.eth1"}, what="the end of the lease")
 
@@ -106,10 +112,11 @@ def test_server_that_forgets(statd, server, pod):
     wait_for(lambda: server.count("DHCPOFFER"), 10, "an offer of another address")
     server.stop()
     server.start("--dhcp-authoritative")
-    assert statd.lost.get(timeout=60) == {"id": DEVICE}
+    assert statd.lost.get(timeout=60)["lease"]["addresses"] == [address]
 
 
 def test_confirmation_after_a_restart(statd, server, pod):
+    """Of a lease without terms."""
     server.start()
     address, = statd.call("address.lease", pod)["addresses"]
     statd.restart()
@@ -183,7 +190,7 @@ def test_server_takes_the_device_for_the_node(statd, shared, pod, server_has):
     statd.restart()
     statd.call("address.release", pod, **stored(got))
     wait_for(lambda: shared.leases.read_text() == of_node, what="the node's lease alone, as it was")
-    assert statd.lost.empty() and not shared.count("DHCPDECLINE") and not shared.count("DHCPNAK")
+    assert not statd.losses() and not shared.count("DHCPDECLINE") and not shared.count("DHCPNAK")
 
 
 @pytest.mark.parametrize("rebind_s", [60, 4], ids=["renewing", "rebinding"])
@@ -196,7 +203,7 @@ def test_lease_of_a_substitute_is_extended(statd, shared, pod, rebind_s):
         shared.netns.ip("link set port address 02:00:00:00:00:01")
     statd.call("address.renew", pod, **stored(got))
     wait_for(lambda: shared.count("DHCPACK") > 2, 20, "a renewal, and one that follows its answer")
-    assert list(shared.given()) == [got["clientMAC"]] and statd.lost.empty()
+    assert list(shared.given()) == [got["clientMAC"]] and not statd.losses()
 
 
 def test_range_of_the_server_has_addresses_of_the_node(statd, server, pod):
@@ -259,4 +266,4 @@ def test_link_that_shares_its_address_is_known_by_another(statd, shared, pod):
     wait_for(lambda: shared.count("DHCPACK") == 2, what="the confirmation")
     statd.call("address.release", pod, **stored(got))
     wait_for(lambda: shared.given() == {}, what="the release")
-    assert OWN_MAC not in shared.log() and statd.lost.empty()
+    assert OWN_MAC not in shared.log() and not statd.losses()

@@ -305,7 +305,7 @@ def test_bond_without_a_member_renews_its_lease(adapter_node, world, rundir, mem
     node = adapter_node
     workloads.load_module("bonding", "max_bonds=0")
     functions = [node.simulation.add("ice", f"port{n}", 1).functions[0] for n in (0, 1)]
-    server = Dhcpd(rundir, world.peer, WIRE).start()
+    server = Dhcpd(rundir, world.peer, WIRE).start(*RENEWS_SOON)
     world.callback(server.stop)
     network = {"name": "lan", "type": "sriov", "parent": "port*", "dhcp": True}
     node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
@@ -314,8 +314,8 @@ def test_bond_without_a_member_renews_its_lease(adapter_node, world, rundir, mem
     functions[member].bind(None)
     wait_for(lambda: "lost" in kinds(node))
     wait_for(lambda: reaches(use.pod, PEER[0]))
-    before = server.count("DHCPACK")
     node.restart("ipam-dhcp")
+    before = server.count("DHCPACK")
     wait_for(lambda: server.count("DHCPACK") > before, 10, "a request for the lease")
 
 
@@ -356,7 +356,7 @@ def test_host_name(node, setting, name):
 
 
 def test_client_identifier_that_is_the_mac_address(node):
-    server = node.serve()
+    server = node.serve(*RENEWS_SOON)
     node.start_networks(BY_DHCP | {"dhcpClientID": "mac"})
     with pod_named(node, "web") as use:
         mac, n_acks = use.pod.links()["net1"]["address"], server.count("DHCPACK")

@@ -86,7 +86,7 @@ def test_pod_without_a_filter_has_no_table(node):
 def test_dhcp_and_slaac_under_deny_all(procs, rundir, world, kind):
     node = LanNode(procs, rundir, world)
     world.peer.run("sysctl", "-w", "net.ipv6.conf.all.forwarding=1")
-    server = node.serve("--enable-ra", "--dhcp-range=2001:db8:1::,ra-only")
+    server = node.serve("--enable-ra", "--dhcp-range=2001:db8:1::,ra-only", "--dhcp-option=58,3")
     pools = [{"name": "lan", "filter": {}, "antiSpoofing": True} | DENY_ALL]
     node.start_on_lan(kind, pool={"dhcp": {}}, spec={"pools": pools})
     with node.claim({"addressing": "SLAAC"}) as use:
@@ -98,7 +98,6 @@ def test_dhcp_and_slaac_under_deny_all(procs, rundir, world, kind):
         leased = [address for address in addresses_of(use.pod) if ":" not in address]
         assert leased == list(server.given().values())
         acknowledged = server.count("DHCPACK")
-        node.restart("ipam-dhcp")  # which then renews the lease from the pod
         wait_for(lambda: server.count("DHCPACK") > acknowledged, 20, server.log)
         assert not reaches(use.pod, ROUTER[0])
 

@@ -62,11 +62,11 @@ def test_host_access_of_a_network(node, world):
 
 
 def test_lease_is_renewed_after_an_update(node):
-    server = node.serve()
+    server = node.serve("--dhcp-option=58,3")
     start(node, {"name": "lan", "dhcp": True}, "netnsd-dhcp", "ipam-dhcp")
     with Use(node, "lan-0", None) as use:
-        before = server.count("DHCPACK")
         node.restart(*node.daemons)
+        before = server.count("DHCPACK")
         use.attach()
         wait_for(lambda: server.count("DHCPACK") > before, 10, "a renewal")
 
