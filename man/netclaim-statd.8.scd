@@ -702,12 +702,20 @@ overlooks a device whose claim was deleted or replaced, or whose status was not 
 statd would offer that device to other claims while a pod still has it, and would not restore
 its settings when the pod ends.
 
+While the directory is full or read-only, statd prepares no claim, and attaches no device to a new sandbox. Running pods still
+lose a DHCP address whose lease has ended, and get each change of _ingress_, _egress_, _antiSpoofing_ and _macSpoofCheck_. A new DHCP
+address, and other changes of an interface, wait until statd can record them; the pod has the problem _outdated_ meanwhile. Only
+new routes may reach it earlier, at a restart or when it loses its address. statd tries to write the missing records every two seconds.
+
+A record can therefore be out of date when statd starts. So statd compares the filter of each running pod with the configuration,
+and sets it again if it differs. If a pod lacks its DHCP address and the recorded lease is due for renewal, statd takes the lease
+as ended, and asks for a new one.
+
 If the directory is deleted while statd runs, statd prepares and attaches nothing until you
 restart it. To start afresh, drain the node, stop statd, and delete the directory. A reboot has
 the same effect.
 
-While statd cannot write to the directory, it refuses every operation that would change the
-kernel's state. At startup, statd exits with status 1 if it cannot list the records, or lacks
+At startup, statd exits with status 1 if it cannot list the records, or lacks
 the memory or file descriptors to open a record. Otherwise it could give the devices of an
 unread record to a second claim.
 

@@ -445,6 +445,8 @@ void statd_fini(struct statd *s)
 	records_close(&s->records);
 	strmap_fini(&s->unprepared);
 	strlist_fini(&s->broken);
+	strlist_fini(&s->unrecorded);
+	strlist_fini(&s->uncompared);
 	strmap_fini(&s->broken_devices);
 	address_turns_fini(&s->address_turns);
 	service_subnets_fini(&s->service_subnets);

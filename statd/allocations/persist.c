@@ -83,17 +83,25 @@ static void watch_space(struct statd *s);
 static void on_space_due(struct retry *retry)
 {
 	struct statd *s = container_of(retry, struct statd, space_retry);
+	cleanup_strlist struct strlist uids = {};
+	struct err ignored;
 
+	strlist_add_all(&uids, &s->unrecorded);
+	for (size_t i = 0; i < uids.n; i++)
+		if (record_write(s, uids.v[i], &ignored) < 0)
+			break;
 	config_status_changed(&s->cluster.status);
 	watch_space(s);
 }
 
-/* The node's condition shows a full state directory. The kernel does not report when there is room again. */
+/* The node's condition shows a full state directory, and records catch up with their rows when there is room again. The kernel
+ * does not report that. */
 static void watch_space(struct statd *s)
 {
 	struct err err;
 
-	if (s->space_retry.is_waiting || records_check_space(&s->records, &err) == 0)
+	if (s->space_retry.is_waiting ||
+		(s->unrecorded.n == 0 && records_check_space(&s->records, &err) == 0))
 		return;
 	s->space_retry.run = on_space_due;
 	retry_in(&s->goals.retries, &s->space_retry, SPACE_PAUSE_MS);
@@ -109,11 +117,15 @@ int record_write(struct statd *s, const char *claim_uid, struct err *err)
 	rc = write_or_remove(s, &record, err);
 	free(record.devices.v);
 	free(record.monitors.v);
-	if (rc == 0)
+	strlist_remove(&s->unrecorded, claim_uid);
+	if (rc == 0) {
 		strlist_remove(&s->broken, claim_uid);
-	else
-		watch_space(s);
-	return rc;
+		return 0;
+	}
+	strlist_add(
+		&s->unrecorded, claim_uid); /* last, so that it does not hold up the others */
+	watch_space(s);
+	return -1;
 }
 
 void record_write_or_log(struct statd *s, const char *claim_uid)

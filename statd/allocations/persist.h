@@ -6,7 +6,7 @@
 /* Stores what the tables say of a claim: its record, the marks of its pods, and its status. */
 
 /* Writes the claim's record from its rows and from whether its status is due. Deletes the record
- * of a claim that holds nothing. */
+ * of a claim that holds nothing. After a failure that is repeated until it succeeds. */
 int record_write(struct statd *s, const char *claim_uid, struct err *err);
 /* The same, for a change that has happened anyway: a failure is only logged. */
 void record_write_or_log(struct statd *s, const char *claim_uid);

@@ -68,9 +68,13 @@ static void make_way_for(struct statd *s, const struct alloc_row *row)
 
 static void insert_recorded(struct statd *s, const char *claim_uid, struct alloc_row *row)
 {
+	cleanup_buf struct buf key = BUF_INIT;
 	struct err err;
 
 	make_way_for(s, row);
+	/* the filter of a running pod changes also if that cannot be recorded: step_tables.c */
+	if (row->state.v == STATE_ATTACHED && row->link)
+		strlist_add(&s->uncompared, row_key(row, &key));
 	if (table_insert(s->tables.allocations, row, &err) == 0)
 		return;
 	metrics_difference(&s->metrics, DIFFERENCE_HELD_TWICE);

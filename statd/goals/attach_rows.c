@@ -227,7 +227,8 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		/* its manager needs a socket in the namespace, which statd has only now */
 		if (!is_attached(g, row) && config_has_addresses(row->config))
 			settle_suspect(g->s, row->claim_uid, key);
-		if (!is_attached(g, row) && row_has_tables_in_pod(row))
+		if (!is_attached(g, row) &&
+			(row_has_tables_in_pod(row) || strlist_has(&g->s->uncompared, key)))
 			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_TABLES);
 		if (row->is_inspection_due.v)
 			inspection_resume(g->s, key);

@@ -6,8 +6,10 @@
  *	└────────────────────────────── its answer ◀─────────────────────────────────────────┘
  *
  * The record is written before the kernel is changed, so a restart knows what may have been done.
- * A step that sets up or attaches fails if the record cannot be written. Other steps do not: a
- * device must return to the host also when the state directory is full.
+ * A step that sets up or attaches fails if the record cannot be written. Other steps do not: also
+ * with a full state directory a device must return to the host, a pod must lose an address that is
+ * no longer its own, and a filter must be set. Nor does the attach by which a restarted statd gets the
+ * namespace of a running pod; step_attach.c holds back what must be recorded first.
  *
  * A caller's deadline does not concern the runner. The caller stops waiting, and the goal goes on.
  */
@@ -15,6 +17,7 @@
 
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
+#include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 #include "statd/goals/repair.h"
 #include "statd/upkeep/settle.h"
@@ -180,7 +183,7 @@ static bool do_step(struct goal *g)
 
 	g->peer = PEER_NONE;
 	if (needs & (TRIES_RECORD | NEEDS_RECORD) && goal_record(g, &err) < 0 &&
-		needs & NEEDS_RECORD) {
+		needs & NEEDS_RECORD && !(step == STEP_ATTACH && link_was_in_use(a))) {
 		if (a && a->aim == AIM_KEEP) /* its steps do not end with a failure */
 			a->aim = AIM_NONE;
 		goal_fail(g, &err);

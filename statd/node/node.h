@@ -181,7 +181,9 @@ struct statd {
 	struct offer offer;
 	struct examples_of_node examples;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
-	struct retry space_retry; /* runs while the state directory is full */
+	struct retry space_retry; /* runs while the state directory is full, or a record is out of date */
+	struct strlist unrecorded; /* UIDs of the claims whose record could not be written */
+	struct strlist uncompared; /* keys of rows whose filter is known only from their record */
 	struct retry health_retry;
 	uint64_t failures_due_ms; /* now_ms() until which status/failing_pods.c withholds a change; 0: none */
 	struct metrics metrics;

@@ -259,7 +259,9 @@ int goal_record(struct goal *g, struct err *err)
 	int rc = 0;
 
 	for (const struct turn *turn = g->turns; turn; turn = turn->sibling) {
-		if (!turn->claim->is_record_due)
+		/* an earlier goal may have failed to write it */
+		if (!turn->claim->is_record_due &&
+			!strlist_has(&g->s->unrecorded, turn->claim->uid))
 			continue;
 		if (record_write(g->s, turn->claim->uid, err) < 0)
 			rc = -1;

@@ -65,6 +65,9 @@ struct address_search {
 	struct address_doubt *doubt; /* NULL: no answer is being checked */
 };
 
+/* The calls of STEP_TABLES, in their order: step_tables.c. */
+enum table_check { TABLES_MISSING, TABLES_UNWANTED, TABLES_DIFFERENT };
+
 /* What a goal wants of one row of the allocations table, and how far it is. */
 struct allocation {
 	char *key;
@@ -86,8 +89,9 @@ struct allocation {
 	uint64_t granted_ms;
 	char *declined; /* a new lease's address that is in use, for the next STEP_RENEW */
 	struct rec_int filter_value; /* that the call under way gives its row */
-	struct lost_addresses lost;  /* by STEP_FIND_LOST */
-	bool is_port_cut_off;        /* by STEP_VERIFY */
+	enum table_check table_check;
+	struct lost_addresses lost; /* by STEP_FIND_LOST */
+	bool is_port_cut_off;       /* by STEP_VERIFY */
 	bool has_failed;
 	bool is_new;       /* this goal has inserted the row */
 	bool is_from_boot; /* its prepare began with row_is_from_boot() */
@@ -96,9 +100,10 @@ struct allocation {
 	bool was_there; /* it may have been in the goal's sandbox before */
 	bool is_there;  /* its manager has attached it, or may still do so */
 	bool is_moved;  /* by this goal, so an undo detaches it */
-	bool is_kept_down;  /* by its attach, until STEP_UP */
-	bool is_recovered;  /* that is tried once */
-	bool is_seeking;    /* its STEP_RENEW has asked for any address */
+	bool is_kept_down; /* by its attach, until STEP_UP */
+	bool is_recovered; /* that is tried once */
+	bool is_seeking;   /* its STEP_RENEW has asked for any address */
+	bool is_unrecorded; /* its last call had only that part of the change which needs no record */
 	bool is_repeating;  /* the last answer was unfinished */
 	bool has_rdma;      /* this goal may have moved its RDMA device into the sandbox */
 	bool is_rdma_back;  /* from the sandbox that it is leaving */

@@ -109,8 +109,7 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 	if (err && row.answers->addresses.n > 0)
 		text = xasprintf(
 			"a UDP server that listens on all addresses may answer from the wrong one: %s",
-			err->kind == ERR_NO_METHOD ? "netnsd is older than statd: update it"
-						   : err->message);
+			err->message);
 	if (problem_set(&row, PROBLEM_UDP_ANSWERS, text)) {
 		allocation_changes_status(a, STATUS_DELAY_MS);
 		if (text)

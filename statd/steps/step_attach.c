@@ -13,6 +13,9 @@
  * step_filter.c adds the steps for packet filters.
  *
  * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL. TABLES is in step_tables.c.
+ *
+ * The record must have a change before the link gets it, or the next statd could not undo it. Only the removal of an
+ * address without a lease does not wait for that. The next statd sees on the link that it is gone (lease_has_left()).
  */
 #include "statd/steps/steps.h"
 
@@ -177,6 +180,29 @@ void attach_take_addresses(
 		LINK_UP);
 }
 
+static bool loses_address(const struct alloc_row *row)
+{
+	return row->change && strlist_has(&row->change->paths, CHANGE_LEASE) &&
+	       config_withholds_lease(row->config);
+}
+
+/* Whether the row's change has more than the removal of its leased address. */
+static bool change_needs_record(const struct alloc_row *row)
+{
+	return row->change && row->change->paths.n > (loses_address(row) ? 1 : 0);
+}
+
+/* The rest of the change stays in the row. */
+static void take_unrecorded(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	if (loses_address(&row) && !strlist_has(&row.addresses, row.leased))
+		strlist_remove(&row.change->paths, CHANGE_LEASE);
+	(void)allocation_put(g, a, &row);
+}
+
 /* For the answer about a link that is up. */
 static void take_change(
 	struct goal *g, struct allocation *a, const struct device_attach_result *r)
@@ -184,12 +210,26 @@ static void take_change(
 	struct err err;
 
 	a->due |= DUE_IF(a->stage == LINK_IN_USE, STEP_TABLES);
-	if (!r->outdated) {
+	if (r->outdated) {
+		(void)err_set(&err, ERR_CONFLICT, "%s", r->outdated);
+		link_step_failed(g, a, &err, NULL, true);
+	} else if (a->is_unrecorded) {
+		take_unrecorded(g, a);
+	} else {
 		link_change_done(g, a);
-		return;
 	}
-	(void)err_set(&err, ERR_CONFLICT, "%s", r->outdated);
-	link_step_failed(g, a, &err, NULL, true);
+}
+
+/* Writes the record before a call to the link of a running pod. If that fails and the change needs the record, the pod has
+ * a problem, and calls leave out that part. */
+static void record_change(struct goal *g, struct allocation *a)
+{
+	struct err err;
+
+	a->is_unrecorded =
+		goal_record(g, &err) < 0 && change_needs_record(allocation_row(g, a));
+	if (a->is_unrecorded)
+		link_step_failed(g, a, &err, NULL, true);
 }
 
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
@@ -200,6 +240,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	const bool may_be_there =
 		a->was_there || attach_mode(&request) != ATTACH_ENTER || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
+	struct link_change removal = {};
 	int fds[2];
 
 	alloc.view = row->view;
@@ -208,7 +249,12 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	request.if_name = plan_if_name(row->config, row->prepared);
 	request.sandbox_id = allocation_sandbox(g, a);
 	request.may_be_there = (struct rec_bool){may_be_there, may_be_there};
-	request.change = row->change;
+	request.change = a->is_unrecorded ? NULL : row->change;
+	if (a->is_unrecorded && loses_address(row)) {
+		strlist_add(&removal.paths, CHANGE_LEASE);
+		removal.rules = row->change->rules;
+		request.change = &removal;
+	}
 	if (config_has_routing(row->config) || row->change)
 		attach_add_cluster(g->s, row, &request);
 	allocation_fds(g, a, fds);
@@ -217,6 +263,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
 	file_numbers_fini(&alloc.taken_files);
 	attach_drop_cluster(&request);
+	strlist_fini(&removal.paths);
 }
 
 static void link_is_missing(struct goal *g, struct allocation *a, const struct err *err)
@@ -237,6 +284,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	const void *result, int *fds UNUSED)
 {
 	const struct device_attach_result *r = result;
+	bool has_lost_lease;
 
 	if (err && err->kind == ERR_NOT_FOUND) {
 		link_is_missing(g, a, err);
@@ -248,6 +296,8 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 		attach_failed(g, a, err, NULL);
 		return;
 	}
+	has_lost_lease =
+		!r->is_bridged.v && lease_has_left(allocation_row(g, a), &r->addresses);
 	/* an interrupted attach may have left it down */
 	take_answer(g, a, r,
 		r->was_there.v && a->before == STATE_ATTACHED ? LINK_IN_USE
@@ -255,6 +305,8 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 							      : LINK_UP);
 	if (a->stage != LINK_DOWN)
 		take_change(g, a, r);
+	if (a->stage == LINK_IN_USE && has_lost_lease)
+		lease_end_unrecorded(g, a);
 }
 
 void step_attach(struct goal *g, struct allocation *a)
@@ -274,6 +326,8 @@ void step_attach(struct goal *g, struct allocation *a)
 		strlist_add(&names.claim_uids, row->claim_uid);
 		request.check = &names;
 	}
+	if (link_was_in_use(a))
+		record_change(g, a);
 	call_attach(g, a, request, on_attached);
 	strlist_fini(&names.names);
 	strlist_fini(&names.claim_uids);
@@ -328,15 +382,21 @@ void step_update(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool gets_address = a->stage != LINK_IN_USE && gets_leased_address(row);
-	struct device_probe probe = {.if_name = row->pod_if_name};
 	struct device_attach request = attach_request(ATTACH_UPDATE);
+	struct device_probe probe = {};
 	struct err err;
 
-	request.probe = gets_address ? &probe : NULL;
-	if (goal_record(g, &err) < 0)
+	if (link_was_in_use(a)) {
+		record_change(g, a);
+	} else if (goal_record(g, &err) < 0) {
 		link_step_failed(g, a, &err, NULL, true);
-	else
-		call_attach(g, a, request, on_updated);
+		return;
+	}
+	if (a->is_unrecorded && !loses_address(allocation_row(g, a)))
+		return;
+	probe.if_name = allocation_row(g, a)->pod_if_name;
+	request.probe = gets_address ? &probe : NULL;
+	call_attach(g, a, request, on_updated);
 }
 
 /* --- SYSCTL ------------------------------------------------------------------------------- */

@@ -12,6 +12,9 @@
  * running pod, it keeps its earlier tables and has a problem until a retry succeeds. A link that is
  * not up yet stays down, and the attach fails.
  *
+ * A running pod gets its tables also if the record cannot be written. So the next statd compares the
+ * pod's tables with what its record says (step_tables.c).
+ *
  * The steps have the manager's lane, so that an attach overtakes the updates of all other pods.
  */
 #include "statd/steps/steps.h"
@@ -94,24 +97,13 @@ static void set_present(struct goal *g, struct allocation *a, struct rec_int val
 	(void)allocation_put(g, a, &row);
 }
 
-static struct err explained(const struct err *err)
-{
-	struct err better = *err;
-
-	if (err->kind == ERR_NO_METHOD)
-		(void)err_set(&better, ERR_UNAVAILABLE,
-			"netnsd knows no filters: update it to the version of statd");
-	return better;
-}
-
 static void on_set(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result UNUSED, int *fds UNUSED)
 {
-	const struct err better = err ? explained(err) : (struct err)ERR_INIT;
 	const bool was_due = a->claim->is_record_due;
 
 	if (err) {
-		link_step_failed(g, a, &better, SETTING_FILTER, true);
+		link_step_failed(g, a, err, SETTING_FILTER, true);
 		return;
 	}
 	set_present(g, a, a->filter_value);
@@ -132,7 +124,7 @@ static bool begin_change(struct goal *g, struct allocation *a, struct rec_int va
 	}
 	a->filter_value = value;
 	set_present(g, a, uncertain);
-	if (goal_record(g, &err) == 0)
+	if (goal_record(g, &err) == 0 || link_was_in_use(a))
 		return true;
 	link_step_failed(g, a, &err, SETTING_FILTER, true);
 	return false;
@@ -337,8 +329,8 @@ static void on_bandwidth_set(struct goal *g, struct allocation *a, const struct 
 		link_step_failed(g, a, err, "limiting its bandwidth", true);
 		return;
 	}
-	note = xasprintf("the booked bandwidth is not enforced for packet sockets: %s",
-		explained(err).message);
+	note = xasprintf(
+		"the booked bandwidth is not enforced for packet sockets: %s", err->message);
 	allocation_take(g, a, &row);
 	if (!problem_find(&row, PROBLEM_INCOMPLETE)) {
 		a->is_incomplete |= problem_set(&row, PROBLEM_INCOMPLETE, note);

@@ -107,13 +107,14 @@ static int read_boot_id(char out[static BOOT_ID_SIZE], struct err *err)
 	return 0;
 }
 
-/* As root for another user: what a start under another user left is taken over with it. */
+/* As root for another user: what a start under another user left is taken over with it. A directory that has become
+ * read-only stays as it is, so that statd starts and looks after the running pods. */
 static int give_to(int fd, const struct identity *owner, gid_t reader, mode_t mode,
 	const char *what, struct err *err)
 {
-	if (geteuid() == 0 && fchown(fd, owner->uid, reader) < 0)
+	if (geteuid() == 0 && fchown(fd, owner->uid, reader) < 0 && errno != EROFS)
 		return err_errno(err, errno, "%s: changing its owner", what);
-	if (fchmod(fd, mode) < 0)
+	if (fchmod(fd, mode) < 0 && errno != EROFS)
 		return err_errno(err, errno, "%s: changing its mode", what);
 	return 0;
 }
@@ -150,7 +151,7 @@ static void take_over(void *ctx, int dir, const char *entry)
 {
 	const struct identity *owner = ctx;
 
-	if (fchownat(dir, entry, owner->uid, (gid_t)-1, AT_SYMLINK_NOFOLLOW) < 0)
+	if (fchownat(dir, entry, owner->uid, (gid_t)-1, AT_SYMLINK_NOFOLLOW) < 0 && errno != EROFS)
 		LOG(WARN, FIELDS(F("err", strerror(errno))), "record %s still belongs to another user",
 			entry);
 }
@@ -184,7 +185,7 @@ static int open_dirs(struct records *r, const char *path, const struct identity 
 /* Whether this is root without CAP_DAC_OVERRIDE, as under systemd, and the directory exists. */
 static bool needs_owner(const char *path)
 {
-	return geteuid() == 0 && access(path, R_OK | W_OK | X_OK) < 0 && errno == EACCES;
+	return geteuid() == 0 && access(path, R_OK | W_OK | X_OK) < 0 && (errno == EACCES || errno == EROFS);
 }
 
 static int open_dirs_as_owner(struct records *r, const char *path, const struct identity *owner,

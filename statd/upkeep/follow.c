@@ -264,10 +264,11 @@ bool row_has_tables_in_pod(const struct alloc_row *row)
 void link_compare(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
+	const bool has_tables = row_has_tables_in_pod(row);
 
-	if (!row_needs_attach(row) || !row_has_tables_in_pod(row))
+	if (!row_needs_attach(row) || !(has_tables || strlist_has(&g->s->uncompared, a->key)))
 		return;
-	a->due |= DUE_IF(can_follow(g->s, row), STEP_UPDATE) | DUE(STEP_TABLES);
+	a->due |= DUE_IF(has_tables && can_follow(g->s, row), STEP_UPDATE) | DUE(STEP_TABLES);
 	link_reach(g, a, LINK_IN_USE);
 }
 
@@ -338,16 +339,19 @@ void link_change_done(struct goal *g, struct allocation *a)
 		a->claim->chores |= DUE(STEP_UPDATE);
 }
 
+bool link_was_in_use(const struct allocation *a)
+{
+	return a->stage == LINK_IN_USE ||
+	       (a->stage == LINK_UNSEEN && a->was_there && a->before == STATE_ATTACHED);
+}
+
 void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
 	const char *what, bool is_worth_a_retry)
 {
 	const bool is_of_filter = g->now.step == STEP_FILTER || g->now.step == STEP_GUARD;
-	const bool is_running =
-		a->stage == LINK_IN_USE ||
-		(a->stage == LINK_UNSEEN && a->was_there && a->before == STATE_ATTACHED);
 	struct alloc_row row;
 
-	if (a->aim == AIM_ATTACHED && !is_running) {
+	if (a->aim == AIM_ATTACHED && !link_was_in_use(a)) {
 		attach_failed(g, a, err, what);
 		return;
 	}

@@ -16,7 +16,7 @@ void link_describe(struct goal *g, struct allocation *a);
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
 /* Whether netclaim may have routing tables, rules or nftables in the row's pod. */
 bool row_has_tables_in_pod(const struct alloc_row *row);
-/* Schedules the steps that restore those in a running pod, although nothing has changed. */
+/* Schedules the steps that restore those in a running pod, although nothing has changed, and that compare a filter with its record. */
 void link_compare(struct goal *g, struct allocation *a);
 struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
 
@@ -34,6 +34,9 @@ void attach_add_cluster(
 void attach_drop_cluster(struct device_attach *request);
 /* Whether the row's link has the address of a Service, so that the list above changes when the link comes or goes. */
 bool row_has_service_address(const struct statd *s, const struct alloc_row *row);
+
+/* Whether the link of an attach was in its pod before, with all its settings. */
+bool link_was_in_use(const struct allocation *a);
 
 /* The current step has put its part of row->change in force. */
 void link_change_done(struct goal *g, struct allocation *a);

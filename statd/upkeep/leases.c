@@ -159,6 +159,32 @@ void lease_see_new_link(struct allocation *a, struct alloc_row *row)
 			a, row, "the DHCP server has not confirmed it for the new link yet");
 }
 
+/* Before its renewal is due, no server is asked about a lease, so none can have refused it. */
+static bool may_have_been_refused(const struct alloc_row *row)
+{
+	const struct lease_terms *terms = learnt_of(row->config)->lease_terms;
+
+	/* the seconds that are left are rounded up, here and by ipam-dhcp */
+	return has_ended(row) ||
+	       (terms && terms->seconds.v - lease_seconds_left(row).v + 2 >= terms->renew_s.v);
+}
+
+bool lease_has_left(const struct alloc_row *row, const struct strlist *addresses)
+{
+	return row->leased && !config_withholds_lease(row->config) && !row->is_bridged.v &&
+	       strlist_has(&row->addresses, row->leased) &&
+	       !strlist_has(addresses, row->leased) && may_have_been_refused(row);
+}
+
+void lease_end_unrecorded(struct goal *g, struct allocation *a)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	end_lease(g, a, &row, "the address was removed while its renewal was due");
+	(void)allocation_put(g, a, &row);
+}
+
 /* --- a new lease for a running pod -------------------------------------------------------- */
 
 /* A manager that cannot update a link would not remove the old address. */

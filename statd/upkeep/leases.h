@@ -9,6 +9,7 @@
  *	a repair makes a new link       withheld until the server confirms the lease
  *	a new sandbox, as after a boot  withheld while the attach asks for a lease, which may have another address
  *	nothing renews the lease        the row has a problem, and the address is withheld when the lease ends
+ *	a record has missed the end     withheld as after a refusal: lease_has_left()
  *
  * The row has the lease's terms and end, with which a restarted ipam-dhcp goes on without asking. The end is stored twice:
  * by the monotonic clock for this boot, and by the wall clock for the claim's status, which outlasts the boot.
@@ -57,6 +58,10 @@ bool lease_report_change(struct goal *g, struct allocation *a);
 
 /* For the copy of a row whose link is new in its pod, and has no address yet. */
 void lease_see_new_link(struct allocation *a, struct alloc_row *row);
+/* For a row that an earlier statd has recorded, whose link has these addresses now. Whether that statd may have removed the
+ * leased one afterwards. Then lease_end_unrecorded() must follow, so that the address returns only with a new lease. */
+bool lease_has_left(const struct alloc_row *row, const struct strlist *addresses);
+void lease_end_unrecorded(struct goal *g, struct allocation *a);
 /* Whether the attach must get a lease, because the pod would start without its address. */
 bool lease_is_due(const struct allocation *a, const struct alloc_row *row);
 /* Changes the copy of a row. Its link follows by STEP_UPDATE. */

@@ -139,15 +139,18 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 	const bool is_set_up = row_was_attached(row) || row->state.v == STATE_PREPARED ||
 			       row_needs_repair(row);
 	const bool can_be_inspected = row_can_be_inspected(g->s, row);
+	/* an address that waits for its record is not lost */
+	const bool awaits_record = row->change && strlist_has(&g->s->unrecorded, claim->uid);
 	const bool is_suspected =
 		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key)) &&
 		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
 	       (claim->chores & DUE(STEP_RENEW) ? lease_steps_of_renewal(g->s, row) : 0) |
-	       (claim->chores & (DUE_IF(can_be_inspected, STEP_INSPECT) |
-					DUE_IF(can_be_inspected, STEP_FIND_LOST) |
-					DUE_IF(lacks_files(g->s, row), STEP_FILES)));
+	       (claim->chores &
+		       (DUE_IF(can_be_inspected, STEP_INSPECT) |
+			       DUE_IF(can_be_inspected && !awaits_record, STEP_FIND_LOST) |
+			       DUE_IF(lacks_files(g->s, row), STEP_FILES)));
 }
 
 static void choose_row(struct settle *st, const struct table_row *at)
