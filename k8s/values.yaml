@@ -139,7 +139,7 @@ monitoring:
     # The namespace of the ConfigMap. If it is empty, the namespace is that of the pods.
     namespace: ""
 
-# Gives netnsd the capability NET_RAW, with which a running pod's interface asks whether another host has its address. The default
+# Gives netnsd the capability NET_RAW, with which it asks a running pod's router, and whether another host has the pod's address. The default
 # is `true`. On OpenShift it is `false`, because the SCC must first allow that capability, as k8s/openshift.yaml does.
 probesFromPods:
 

@@ -81,7 +81,7 @@ without a time limit, at most 65 seconds apart. The address is checked before th
 - An address or a next hop of the node is not requested; see *Substitute MAC addresses*. The exception is a next hop that the pod had.
 - An address that another device of the node has is declined.
 - An address for which another host answers a probe is declined, unless _conflictDetection_ is _false_. The node probes in
-  its own subnets, and the interface in any subnet. For an ipvlan or a bond only the node's probe counts.
+  its own subnets, and the interface in any subnet. For a bond only the node's probe counts.
 - A pod that the present _limits_ of its network would refuse gets only its earlier address.
 - The lease must have the routers that _viaRouter_ and the pod's annotation need.
 

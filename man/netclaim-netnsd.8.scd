@@ -18,7 +18,7 @@ things there:
 - Write the sysctls of an interface.
 - Set the nftables rules for packet filters and for UDP replies, or read their counters.
 - Move an RDMA device back to the host.
-- Send ARP probes or neighbor solicitations for the addresses of an interface.
+- Send packets of ARP and neighbor discovery from an interface, and read the answers.
 - For *statctl diagnose*, read the sysctls, the nftables rules and the listening sockets.
 
 With the netlink socket, a device manager can configure an interface in the pod with only
@@ -31,7 +31,7 @@ To open a socket, netnsd itself enters the namespace and leaves it again at once
 does not let it leave, netnsd exits. For the other tasks, netnsd starts a child process
 that enters the namespace. The child may run for at most 1.2 seconds, or 10 seconds for a packet
 filter. netnsd makes one change at a time. It serves other requests while a child probes or reads,
-so these tasks delay no pod. netnsd refuses to work in the host's own namespace.
+so these tasks delay no pod. In the host's own namespace, netnsd only sends packets of ARP and neighbor discovery.
 
 # OPTIONS
 
@@ -96,12 +96,11 @@ so these tasks delay no pod. netnsd refuses to work in the host's own namespace.
 
 netnsd runs as root with three capabilities. *setns*(2) requires CAP_SYS_ADMIN. The kernel
 requires CAP_NET_ADMIN of the process that opens a netlink socket for configuration. CAP_NET_RAW
-is for the ARP probes of running pods, and for *--dhcp*. Without *--dhcp* it is optional: netnsd
-then starts without it, and only the node asks for duplicate addresses, but not on a schedule. netnsd cannot gain new
-privileges, and has a system call filter.
+is for the packets of ARP and neighbor discovery, and for *--dhcp*. Without *--dhcp* it is optional; *Packets that netclaim sends* in
+*netclaim*(5) lists what is then not noticed. netnsd cannot gain new privileges, and has a system call filter.
 
-A child drops all capabilities before it reads the answers to a probe. Before it reads a pod's
-nftables rules it drops all but CAP_NET_ADMIN, so it cannot leave the pod's namespace. It reads
+Before a child reads anything, it closes the descriptors that it does not need, and drops all capabilities but CAP_NET_ADMIN. So it cannot
+leave the pod's namespace, or talk to statd. It also drops CAP_NET_ADMIN before it reads a packet. A child reads
 at most 16 MiB of rules.
 
 netnsd opens no path that another process names. It receives namespaces as file descriptors, and

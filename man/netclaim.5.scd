@@ -980,7 +980,7 @@ _true_
 _false_
 	No address is probed.
 
-The probe is sent when the claim is prepared. netclaim listens for answers while the runtime creates the pod's
+The probe is sent twice when the claim is prepared. netclaim listens for answers while the runtime creates the pod's
 sandbox, and for at least 32 ms. A probe needs a carrier, so the pod waits until the link has one. If a host answers, the
 pod gets the next address and the Event _AddressSkipped_. For ten minutes the skipped address is tried only if no other
 address is free, and *statctl status* names it. A claim is refused after 256 addresses that are in use.
@@ -1617,14 +1617,14 @@ netclaim sets sysctls of the interface for this. A value in _interfaceSysctlIPv4
 
 ## Inspection and watch
 
-netclaim inspects the interface two seconds after the attach, when a lost carrier returns, after a change of its settings, and
-when the watch has seen something unusual. The inspection delays no pod. After the attach, if it finds no problem, the interface
+netclaim inspects the interface two seconds after the attach, when a lost carrier returns, after a change of its gateway or routes, and
+for the watch. The inspection delays no pod. After the attach or a lost carrier, if it finds no problem, the interface
 announces its IPv4 address once more. It can find these problems:
 
 _address-conflict_
-	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. The pod's own
-	interface sends the probe, so this works in every subnet. If netnsd runs without CAP_NET_RAW, only the node asks, in its
-	own subnets, and the watch does not ask. Neither asks for a bond, or with _conflictDetection: false_.
+	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. While that lasts, netclaim sends
+	nothing from the address. The pod's own interface sends the probe, so this works in every subnet. There is no probe for a bond, or
+	with _conflictDetection: false_.
 
 _router-silent_
 	The router answers the node but not the pod. The pod gets the Event _RouterSilent_.
@@ -1632,7 +1632,7 @@ _router-silent_
 _router-lost_
 	A router or gateway has answered the pod, and is silent now. Or it has never answered, and has replaced one that had, as
 	after a mistyped _gateway_. The pod gets the Event _RouterLost_. A new pod has this problem, too, if the router has answered
-	earlier pods of its network on the node, also before a reboot or a change of the network's _vlan_. Any other router that has never answered is no problem; *statctl status* lists it under _Silent routers_.
+	earlier pods of its network on the node, also before a reboot or a change of the network's _vlan_, or has replaced such a router. Any other router that has never answered is no problem; *statctl status* lists it under _Silent routers_.
 
 _no-carrier_
 	The device has had no carrier for 5 seconds. This is noticed at any time. The pod gets the Event _NoCarrier_.
@@ -1641,8 +1641,10 @@ _no-carrier_
 	the carrier of a whole NIC on vfio-pci.
 
 The inspection asks the router of each IP family and the gateways of the interface's routes, four hosts in all. It uses ARP or neighbor
-discovery, so a router need not answer pings. A host that had answered is reported after four inspections in a row, which take
-about 16 seconds. No router is judged if it is the pod itself, or has a permanent neighbor entry. A router that is the pod's node counts as
+discovery, so a router need not answer pings. A host is alive if the pod's kernel has heard from it in the last 5 seconds, or if it
+answers a unicast request. A broadcast only finds its MAC address, because a switch with ARP suppression answers broadcasts for a dead host.
+The first inspection of a new interface accepts that answer. A host that had answered is reported after four inspections in a row, which take
+about 15 seconds. No router is judged if it is the pod itself, or has a permanent neighbor entry. A router that is the pod's node counts as
 the gateway of a route. Silence is no problem if the
 interface is a port of a bridge or bond that the pod has created, or has an XDP program or a tc filter other than BPF, because these
 may take the answers.
@@ -1651,12 +1653,47 @@ may take the answers.
 intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_.
 
 The watch looks at each interface once in *--watch-interval* of *netclaim-statd*(8), by default 90 seconds. It spreads the pods over that time, in groups of up to eight.
-A look reads the interface, its addresses and netclaim's nftables tables. It sends one probe for each address that netclaim has assigned. It also
-asks each router and gateway, unless the kernel has heard from that host in the last 5 seconds. A host that has never answered is asked at every
-fourth look. On a node with more than 25 pods, the parent of a macvlan sends some of its ARP probes, because the kernel would copy each to all
+A look reads the interface, its addresses, its neighbor entries for the routers, and netclaim's nftables tables. It then sends one probe for each
+address that netclaim has assigned. On a node with more than 25 pods, the parent of a macvlan sends some of its ARP probes, because the kernel would copy each to all
 its other macvlans. With 100 pods, one probe in four therefore reaches the other pods of that node, and each reaches all other hosts.
+
+Once in the interval, one pod of each network asks its routers and gateways. The pods take turns. A host that has never answered is asked at every
+fourth turn. If a host is silent for three pods, that counts for all pods of the network on that parent. A pod also asks by itself when it
+is new, or when its kernel has asked a router in vain.
+
 With _interface.plain_, a look sends nothing. With _watch: false_ in the network or pool there is no look, and no
 problem _router-lost_. netclaim does not watch a receive queue, or a device that Multus has attached.
+
+## Packets that netclaim sends
+
+Switches with ARP inspection turn a port off above 15 ARP packets a second, and many routers drop the excess. So each parent, PF or whole NIC
+has these budgets for ARP and neighbor discovery. A parent with a name like _eth0.10_ shares those of _eth0_.
+
+[[ *for*
+:[ *packets in any second*
+|  the watch, the inspections, and the announcements of running pods
+:  5
+|  *statctl diagnose*
+:  5 more
+|  the starts of pods, on a port without a DHCP network
+:  no limit
+|  all of these together, on a port with a DHCP network
+:  14
+
+A pod's start sends four ARP packets for its address: two probes, an announcement, and a request for the router. An address
+that another host has, or a silent router, adds more. The repair of a lost device counts as a start. On a port with a DHCP network, three pods start in two
+seconds, and further pods wait. The budgets do not cover what the kernels of the node and the pods send for their own traffic, or their answers to other hosts.
+
+Questions for a whole network go first, then those for single pods. The watch's probes of addresses get at most three packets a second.
+If a port has more than 270 addresses, each is therefore probed less often than every 90 seconds.
+
+No check deletes or changes a neighbor entry that has a MAC address, in a pod or on the node. netnsd sends its packets by packet sockets, which need CAP_NET_RAW and an
+Ethernet interface. Without them, as with the chart's _probesFromPods: false_ or on InfiniBand, only the kernel can ask, with these limits:
+
+- No address of a running pod is probed, and a restored IPv6 address is not announced.
+- A router is asked only while the pod has no valid neighbor entry for it, and only by broadcast. So a dead router is reported when a pod has tried to use it.
+- Before a pod's start, an address for which the node has a valid neighbor entry counts as taken. The kernel then verifies that entry. A pod with a fixed
+  address can wait for up to a minute for that.
 
 ## Restoring
 
