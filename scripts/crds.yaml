@@ -330,7 +330,7 @@ definitions:
             attempt: {description: A hash of the spec and of the annotation netclaim-retry., type: string}
             variant: {description: A hash of the part of the spec that the node's labels select., type: string}
             podsCutOff: {description: "The number of the node's running pods that the change has cut off, if that is the cause.", type: integer}
-            undone: {description: "True if all nodes get the last good spec because of these pods.", type: boolean}
+            undone: {description: "True once that node has returned to the last good spec, or does not report.", type: boolean}
         podsLeftByMultus:
           description: >-
             The pods of the cluster that have Multus's annotation but no claim for it, so that a new sandbox would lack their networks.

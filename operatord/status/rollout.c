@@ -41,6 +41,22 @@ static bool is_written(const struct row *row)
 	return row->write.call || row->write.expected != 0;
 }
 
+static bool has_spec(const struct row *row)
+{
+	return row->has_spec || row_is_current(row);
+}
+
+/* Whether an undo still waits for the node. It waits only briefly for a node that does not answer at all. */
+static bool awaits_report(struct pass *p, const struct row *row)
+{
+	const bool is_mute = row->report == REPORT_NONE || row->status.is_stale;
+	const uint64_t deadline_ms = p->limits->deadline_ms;
+
+	if (row->is_down || (row->report != REPORT_PENDING && row->report != REPORT_NONE))
+		return false;
+	return !has_come(p, row->since_ms + (is_mute ? MIN(p->limits->silence_ms, deadline_ms) : deadline_ms));
+}
+
 /* --- counting ----------------------------------------------------------------------------- */
 
 static void count_busy(const struct row *row, struct config *c)
@@ -62,14 +78,9 @@ static void count_obstacle(struct pass *p, struct row *row, struct config *c)
 	}
 }
 
-static bool may_be_cut_off_by(const struct row *row, const struct config *c)
-{
-	return row_has_lost_pods(row) && !c->is_accepted && !config_is_proven(c);
-}
-
 static void count_report(struct pass *p, struct row *row, struct config *c)
 {
-	if (may_be_cut_off_by(row, c)) {
+	if (config_count_blamed_pods(c, row) > 0) {
 		count_busy(row, c);
 		c->cut_off = row_first_by_name(c->cut_off, row);
 		return;
@@ -125,7 +136,7 @@ static void count(struct pass *p, struct row *row)
 	if (row->owner != c) {
 		row->held = 0;
 		c->tally.down_behind += row->is_down;
-	} else if (row->has_spec || row_is_current(row)) {
+	} else if (has_spec(row)) {
 		row->held = row->variant->hash;
 		c->tally.updated++;
 		count_report(p, row, c);
@@ -140,7 +151,7 @@ static void count(struct pass *p, struct row *row)
 
 char *describe_node(const struct row *row, const char *state, bool is_overdue)
 {
-	const char *cause = row->has_spec || row_is_current(row) ? row->message : NULL;
+	const char *cause = has_spec(row) ? row->message : NULL;
 
 	if (!cause && row->status.is_stale && is_overdue)
 		cause = "it has not reported yet; check that netclaim runs there";
@@ -156,9 +167,9 @@ char *describe_obstacle(const struct row *row)
 	return describe_node(row, "does not run the configuration in time", true);
 }
 
-static bool runs_spec_of(const struct row *row, const struct config *c)
+static bool runs_spec_of(const struct row *row, struct config *c)
 {
-	return row->owner == c && row_runs_its_spec(row) && !may_be_cut_off_by(row, c);
+	return row->owner == c && row_runs_its_spec(row) && config_count_blamed_pods(c, row) == 0;
 }
 
 static void stop_for_pods(struct pass *p, struct config *c)
@@ -170,21 +181,14 @@ static void stop_for_pods(struct pass *p, struct config *c)
 	p->next = p->now;
 }
 
-/* A node that cannot report on its return has not cleared the change. row may be NULL. */
-static void judge_return(struct pass *p, struct config *c, const struct row *row)
+/* The status says Stopped only when the node's pods have their router again, or the node does not report. row may be NULL. */
+static void await_return(struct pass *p, struct config *c, const struct row *row)
 {
-	const bool has_returned = row && row->owner == c->fallback && row_runs_its_spec(row) && !row->status.is_stale;
-
-	if (has_returned && row->n_cut_off >= stop_count_pods(c)) {
-		if (row_has_lost_pods(row)) /* its excuse is not stored yet */
+	if (row && row_cluster_config(row) == c && !row->is_down) {
+		if (row->owner == c ? !stop_is_stored(c) : !has_spec(row) || awaits_report(p, row))
 			return;
-		json_decref(take_ptr(c->stopped));
-	} else if (has_returned || !row || !row->is_node || row->is_down ||
-		   (!report_is_success(row->report) && has_come(p, row->since_ms + p->limits->deadline_ms))) {
-		stop_undo_change(c);
-	} else {
-		return;
 	}
+	stop_set_undone(c);
 	p->next = p->now;
 }
 
@@ -200,9 +204,9 @@ static void remember_outcome(struct pass *p, struct config *c)
 		json_decref(take_ptr(c->stopped));
 		p->next = p->now;
 	}
-	if (stop_is_on_trial(c) && c->fallback)
-		judge_return(p, c, stopper);
-	if (c->cut_off && stop_count_pods(c) == 0)
+	if (stop_awaits_return(c) && c->fallback)
+		await_return(p, c, stopper);
+	if (c->cut_off && !stop_is_for_pods(c))
 		stop_for_pods(p, c);
 	if (c->obstacle && !c->stopped) {
 		cleanup_free char *message = describe_obstacle(c->obstacle);
@@ -296,7 +300,7 @@ static enum step decide(struct pass *p, const struct row *row)
 static bool has_trouble(const struct row *row)
 {
 	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->report == REPORT_PENDING ||
-	       row_has_lost_pods(row);
+	       row->cut_off;
 }
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)

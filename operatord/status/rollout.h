@@ -20,13 +20,9 @@
  * An obstacle keeps the new spec, so that it can still show that the spec works. Its running pods are
  * not affected. After a reboot they would be, so the node is then set back to the last good spec.
  *
- * A node whose running pods are cut off is set back at once, which also shows whether the change is the cause:
- *
- *	fewer pods are cut off then     the change is undone on all nodes, and waits for an administrator
- *	as many are                     its NodeConfig excuses that number, and the rollout goes on
- *
- * An excuse holds for one node, because that node's own cable may have hidden what the change does. It only grows
- * during a rollout unless pods recover, so an outage sets no node back twice.
+ * If a node reports that a network is cut off, and the change has touched that network's next hops (next_hops.h), the change is
+ * undone on all nodes, and waits for an administrator. The node has the proof, so nothing that happens to its pods afterwards
+ * counts. A report about any other network stops nothing.
  *
  * A node that is not Ready is not busy. It gets the spec when another node runs it,
  * so that nodes which come back together do not all begin with one that no node has tried.

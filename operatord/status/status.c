@@ -89,12 +89,12 @@ static char *cut_off_text(const struct config *c)
 	struct buf text = BUF_INIT;
 
 	buf_puts(&text, text_at(c->stopped, "message"));
-	if (stop_is_on_trial(c)) {
-		buf_printf(&text, ". The node is returning to the last good configuration, generation %lld, to see whether that cures them", generation);
+	if (stop_awaits_return(c)) {
+		buf_printf(&text, ". The node is returning to the last good configuration, generation %lld", generation);
 		return buf_take(&text);
 	}
-	if (c->last_good)
-		buf_printf(&text, ". No part of the change is in force, not even its filters: all nodes get the last good configuration, generation %lld", generation);
+	if (c->fallback)
+		buf_printf(&text, ". The change is undone: all nodes get the last good configuration, generation %lld", generation);
 	else
 		buf_puts(&text, ". No last good configuration is known, so the node keeps the change");
 	buf_printf(&text, ". Correct the change. To apply it all the same, set the chart's value acceptChange to %s, or: kubectl annotate --overwrite ndcc %s " ANNOTATION_ACCEPT "=%s",
@@ -126,8 +126,8 @@ static struct wanted rollout_condition(const struct config *c, const char *ledge
 	} else if (ledger_problem && c->spec.n_supplies > 0) {
 		wanted.reason = "AddressesNotDivided";
 		*ret_text = xstrdup(ledger_problem);
-	} else if (stop_count_pods(c) > 0) {
-		wanted.reason = stop_is_on_trial(c) ? "InProgress" : "Stopped";
+	} else if (stop_is_for_pods(c)) {
+		wanted.reason = stop_awaits_return(c) ? "InProgress" : "Stopped";
 		*ret_text = cut_off_text(c);
 	} else if (c->obstacle || config_is_stopped(c)) {
 		wanted.reason = "Stopped";

@@ -6,6 +6,7 @@
 
 #include "common/base/siphash.h"
 #include "common/record/json_member.h"
+#include "operatord/world/next_hops.h"
 
 /* Members of STATUS_STOPPED. */
 #define STOP_PODS   "podsCutOff"
@@ -70,8 +71,7 @@ void fallback_read(struct config *c, const json_t *object, bool is_known)
 		     hash_of_text(find_annotation(object, ANNOTATION_RETRY));
 	identify_change(c);
 	c->is_accepted = str_equal(find_annotation(object, ANNOTATION_ACCEPT), c->change_id);
-	if (!stop_has_hash(c, "attempt", c->attempt) ||
-		(c->is_accepted && stop_count_pods(c) > 0))
+	if (!stop_has_hash(c, "attempt", c->attempt) || (c->is_accepted && stop_is_for_pods(c)))
 		json_decref(take_ptr(c->stopped));
 }
 
@@ -103,34 +103,30 @@ void config_stop(struct config *c, const struct row *row, const char *message)
 void config_stop_for_pods(struct config *c, const struct row *row, const char *message)
 {
 	config_stop(c, row, message);
-	(void)json_object_set_new(
-		c->stopped, STOP_PODS, json_integer((json_int_t)row->n_cut_off));
+	(void)json_object_set_new(c->stopped, STOP_PODS,
+		json_integer((json_int_t)config_count_blamed_pods(c, row)));
 }
 
-size_t stop_count_pods(const struct config *c)
+bool stop_is_for_pods(const struct config *c)
 {
-	return (size_t)MAX(json_integer_value(json_object_get(c->stopped, STOP_PODS)), 0);
+	return json_integer_value(json_object_get(c->stopped, STOP_PODS)) > 0;
 }
 
-static bool stop_is_undone(const struct config *c)
+bool stop_awaits_return(const struct config *c)
 {
-	return json_is_true(json_object_get(c->stopped, STOP_UNDONE));
+	return stop_is_for_pods(c) && c->good.text &&
+	       !json_is_true(json_object_get(c->stopped, STOP_UNDONE));
 }
 
-bool stop_is_on_trial(const struct config *c)
-{
-	return stop_count_pods(c) > 0 && !stop_is_undone(c) && c->last_good;
-}
-
-void stop_undo_change(struct config *c)
+void stop_set_undone(struct config *c)
 {
 	(void)json_object_set_new(c->stopped, STOP_UNDONE, json_true());
 }
 
-/* Whether the API server has the stop. Once the node is back on the last good spec, it reports no pod as cut off, so an
+/* Once the node is back on the last good spec, it reports no pod as cut off, so an
  * operator that restarts without the stop would try the change again.
  * An older CRD keeps only the condition. */
-static bool stop_is_stored(const struct config *c)
+bool stop_is_stored(const struct config *c)
 {
 	const char *message = text_at(c->stopped, "message");
 
@@ -140,12 +136,21 @@ static bool stop_is_stored(const struct config *c)
 		       message);
 }
 
+/* Without a last good spec, every network counts as changed. network is as for next_hops_differ(). */
+static bool changes_next_hops(struct config *c, const struct row *row, const char *network)
+{
+	return !c->good.text ||
+	       next_hops_differ(node_spec_variant(&c->good, &row->labels)->next_hops,
+		       node_spec_variant(&c->spec, &row->labels)->next_hops, network);
+}
+
 bool stop_is_obsolete(struct config *c, const struct row *row)
 {
 	return row->is_node && !c->invalid &&
 	       (!selector_matches(&c->selector, &row->labels) ||
 		       !stop_has_hash(c, "variant",
-			       hash_of_text(node_spec_variant(&c->spec, &row->labels)->text)));
+			       hash_of_text(node_spec_variant(&c->spec, &row->labels)->text)) ||
+		       (stop_awaits_return(c) && !changes_next_hops(c, row, "")));
 }
 
 /* --- pods that are cut off ---------------------------------------------------------------- */
@@ -157,19 +162,16 @@ bool row_runs_its_spec(const struct row *row)
 		       (row->report == REPORT_LACKS_AS_BEFORE && !row->status.is_stale));
 }
 
-bool row_has_lost_pods(const struct row *row)
+size_t config_count_blamed_pods(struct config *c, const struct row *row)
 {
-	return row->n_cut_off > row->n_excused;
-}
+	size_t n = 0;
 
-/* Pods are excused only if they are cut off while the node runs the last good spec. */
-size_t row_wanted_excused(const struct row *row)
-{
-	if (row->n_cut_off == row->n_excused || row->status.is_stale || !row_runs_its_spec(row))
-		return row->n_excused;
-	if (row->owner->origin || config_is_proven(row->owner))
-		return row->n_cut_off;
-	return MIN(row->n_cut_off, row->n_excused);
+	if (!row->cut_off || c->is_accepted || config_is_proven(c))
+		return 0;
+	JSON_FOR_EACH_MEMBER (network, pods, row->cut_off)
+		if (changes_next_hops(c, row, network))
+			n += (size_t)json_integer_value(pods);
+	return n;
 }
 
 /* --- the fallback ------------------------------------------------------------------------- */
@@ -204,6 +206,20 @@ static void fallback_new(struct world *w, struct config *c, const char *text)
 	w->replan = w->has_new_specs = true;
 }
 
+static void update_good_spec(struct config *c, const char *text)
+{
+	json_auto_t *spec = NULL;
+
+	if (str_equal(c->good.text, text))
+		return;
+	node_spec_fini(&c->good);
+	spec = text ? json_loads(text, JSON_ALLOW_NUL, NULL) : NULL;
+	if (!json_is_object(spec))
+		return;
+	node_spec_init(&c->good, spec);
+	node_spec_set_fixed(&c->good, &(struct ip_set){});
+}
+
 void fallbacks_update(struct world *w)
 {
 	FOR_EACH_CLUSTER_CONFIG(c, w)
@@ -211,6 +227,7 @@ void fallbacks_update(struct world *w)
 		const char *text = text_at(c->last_good, SAVED_SPEC);
 		const bool is_needed = config_is_stopped(c) && !config_is_proven(c);
 
+		update_good_spec(c, config_is_proven(c) ? NULL : text);
 		if (c->fallback &&
 			(!is_needed || c->fallback->whole_hash != hash_of_text(text)))
 			fallback_free(w, c);
@@ -257,20 +274,18 @@ static bool has_ranges_of(const struct variant *v, const struct supply *old)
 
 /* A node that the rollout has not reached keeps its spec, but gets its addresses from the ranges of the new one. So a larger range reaches it at once.
  * It needs the fallback only if the new spec has taken addresses from a network. */
-bool fallback_takes(const struct config *c, const struct row *row, const struct variant *wanted,
-	bool has_it)
+bool fallback_takes(
+	struct config *c, const struct row *row, const struct variant *wanted, bool has_it)
 {
 	const struct variant *old;
 
 	if (!row->exists || (!row->has_pools && !has_it) || row->is_set_back)
 		return true;
-	if (stop_count_pods(c) > 0 &&
-		(!has_it || stop_is_undone(c) || (row_has_lost_pods(row) && stop_is_stored(c))))
+	if (stop_is_for_pods(c) && stop_is_stored(c))
 		return true;
 	if (has_it)
 		return wanted->mistake != NULL;
-	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK ||
-		row_has_lost_pods(row))
+	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->cut_off)
 		return true; /* by an earlier change */
 	old = node_spec_variant(&c->fallback->spec, &row->labels);
 	if (predates_fallback(c, row, old))

@@ -25,25 +25,25 @@ void config_set_proven(struct config *c);
 bool config_is_stopped(const struct config *c);
 /* Remembers that this node has stopped the rollout. */
 void config_stop(struct config *c, const struct row *row, const char *message);
-/* The same for a node whose pods are cut off. It then returns to the last good spec. */
+/* The same for a node whose pods the change has cut off. All nodes then return to the last good spec. */
 void config_stop_for_pods(struct config *c, const struct row *row, const char *message);
-/* How many pods that node had reported then; 0 if the rollout is not stopped for pods. */
-size_t stop_count_pods(const struct config *c);
-/* Whether the rollout is stopped for pods, and the node's return has yet to show whether the change is the cause. */
-bool stop_is_on_trial(const struct config *c);
-/* Records that the change is the cause, so all nodes return to the last good spec. */
-void stop_undo_change(struct config *c);
-/* Whether the node that has stopped the rollout would now get other networks, or none, because its labels have changed. */
+bool stop_is_for_pods(const struct config *c);
+/* Whether the rollout is stopped for pods, and their node has yet to return to the last good spec. */
+bool stop_awaits_return(const struct config *c);
+/* Records that this wait is over. */
+void stop_set_undone(struct config *c);
+/* Whether the API server has the stop. No node returns for pods before that. */
+bool stop_is_stored(const struct config *c);
+/* Whether the node that has stopped the rollout would now get other networks, or none, because its labels have changed.
+ * Also true while it returns for pods that the change cannot have cut off. */
 bool stop_is_obsolete(struct config *c, const struct row *row);
 
 /* Whether the node has its owner's spec, and has finished applying it. */
 bool row_runs_its_spec(const struct row *row);
-/* Whether more of its pods are cut off than with the last good spec. */
-bool row_has_lost_pods(const struct row *row);
-/* How many of its pods are cut off even with the last good spec: the value for ANNOTATION_EXCUSED. */
-size_t row_wanted_excused(const struct row *row);
+/* How many pods the node reports as cut off in networks whose next hops the present spec of c has changed. */
+size_t config_count_blamed_pods(struct config *c, const struct row *row);
 
-/* Creates and frees the fallbacks. If it has, it sets w->replan and w->has_new_specs. */
+/* Updates the member good of each ClusterConfig, and creates and frees the fallbacks. If it has, it sets w->replan and w->has_new_specs. */
 void fallbacks_update(struct world *w);
 void fallback_free(struct world *w, struct config *c);
 /* ANNOTATION_SOURCE for the spec that the row is to get. */
@@ -51,5 +51,5 @@ json_t *row_encode_source(const struct row *row);
 /* text may be NULL. */
 void row_read_source(struct row *row, const char *text);
 /* Whether the fallback of c should own this node, for which c has this variant. has_it: the NodeConfig has that variant. */
-bool fallback_takes(const struct config *c, const struct row *row, const struct variant *wanted,
-	bool has_it);
+bool fallback_takes(
+	struct config *c, const struct row *row, const struct variant *wanted, bool has_it);

@@ -12,6 +12,7 @@
 #include "common/record/address_range.h"
 #include "common/record/check.h"
 #include "common/record/json_member.h"
+#include "operatord/world/next_hops.h"
 #include "operatord/world/services.h"
 
 #define MAX_ANNOTATION (64u << 10) /* bytes; all annotations of an object have 256 KiB */
@@ -115,6 +116,7 @@ static void free_variants(struct node_spec *s)
 		free(v->annotation);
 		free(v->mistake);
 		json_decref(v->tree);
+		json_decref(v->next_hops);
 		ip_set_fini(&v->ranges);
 		free(v);
 	}
@@ -220,6 +222,7 @@ static struct variant *variant_new(const struct node_spec *s, bool *has_entry)
 	v->annotation = annotate_ranges(v);
 	v->annotation_hash = services_hash(v->annotation);
 	v->mistake = find_mistake(v, given);
+	v->next_hops = next_hops_of_spec(given);
 	return v;
 }
 

@@ -52,6 +52,7 @@ struct variant {
 	char *annotation;         /* ANNOTATION_RANGES; NULL if it has no supply */
 	uint64_t annotation_hash; /* services_hash() of that */
 	char *mistake;            /* why every node would refuse it, or NULL */
+	json_t *next_hops;        /* next_hops_of_spec() */
 };
 
 /* Returns why a node would refuse this spec, which the caller frees, or NULL. */

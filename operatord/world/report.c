@@ -186,30 +186,35 @@ bool report_is_success(enum report report)
 	       report == REPORT_LACKS_NETWORK || report == REPORT_CUT_OFF;
 }
 
-static size_t parse_pods(const char *text)
+/* Takes ownership of value. */
+static void set_bounded(json_t *map, const char *name, json_t *value)
+{
+	if (json_object_size(map) < MAX_ITEMS && strlen(name) <= MAX_NAME)
+		(void)json_object_set(map, name, value);
+	json_decref(value);
+}
+
+static json_t *parse_pods(const char *text)
 {
 	int64_t n;
 
-	return text && parse_i64(text, 0, MAX_CUT_OFF, &n) == 0 ? (size_t)n : 0;
+	return json_integer(parse_i64(text, 1, MAX_CUT_OFF, &n) == 0 ? n : 1);
 }
 
-/* An older CRD drops the list of lacks, which has the number. The reason PodsCutOff then counts as one pod. */
-size_t read_cut_off(const json_t *object)
+/* An older CRD drops the list of lacks. The reason PodsCutOff then counts as one pod of an unknown network. */
+json_t *read_cut_off(const json_t *object)
 {
 	const json_t *applied = find_condition(json_object_get(object, "status"), "Applied");
-	size_t n = 0;
+	json_auto_t *networks = json_object();
 
 	JSON_FOR_EACH (lack, json_object_get(applied, CONDITION_LACKS))
 		if (is_cut_off(lack))
-			n = MIN(n + parse_pods(text_at(lack, "subject")), (size_t)MAX_CUT_OFF);
-	if (n == 0)
-		n = str_equal(text_at(applied, "reason"), REASON_CUT_OFF);
-	return n > 0 && !is_stale(object) ? n : 0;
-}
-
-size_t read_excused(const json_t *object)
-{
-	return parse_pods(find_annotation(object, ANNOTATION_EXCUSED));
+			set_bounded(networks, text_at(lack, "entry"),
+				parse_pods(text_at(lack, "subject")));
+	if (json_object_size(networks) == 0 &&
+		str_equal(text_at(applied, "reason"), REASON_CUT_OFF))
+		set_bounded(networks, "", json_integer(1));
+	return json_object_size(networks) > 0 && !is_stale(object) ? take_ptr(networks) : NULL;
 }
 
 /* --- the details -------------------------------------------------------------------------- */
@@ -255,14 +260,6 @@ static void read_wants(struct node_status *s, const json_t *condition)
 		if (ip_span_of_subnet(json_string_value(json_array_get(subnets, i)), &span))
 			ip_set_append(&s->wants, span);
 	ip_set_sort(&s->wants);
-}
-
-/* Takes ownership of value. */
-static void set_bounded(json_t *map, const char *name, json_t *value)
-{
-	if (json_object_size(map) < MAX_ITEMS && strlen(name) <= MAX_NAME)
-		(void)json_object_set(map, name, value);
-	json_decref(value);
 }
 
 static void read_waiting(struct node_status *s, const json_t *waiting)

@@ -13,7 +13,7 @@ enum report {
 	REPORT_APPLIED,
 	REPORT_NO_ADDRESSES,  /* applied, but a pool has no addresses left for this node */
 	REPORT_LACKS_NETWORK, /* some networks are unavailable, but not because of a change */
-	REPORT_CUT_OFF, /* applied, but running pods are cut off; rollout.h finds out whether by this change */
+	REPORT_CUT_OFF, /* applied, but running pods are cut off; fallback.h finds out whether by this change */
 	REPORT_LACKS_AS_BEFORE, /* it lacks something else, which it also lacked before the last change */
 	REPORT_LOST_NETWORK, /* a change has taken a network from it */
 	REPORT_REFUSED,
@@ -26,10 +26,9 @@ enum report {
 enum report read_report(const json_t *object, char **ret_cause);
 /* Whether the configuration is applied, apart from missing adapters, addresses or routers. */
 bool report_is_success(enum report report);
-/* The number of pods that a change has cut off, by the report on the present spec. */
-size_t read_cut_off(const json_t *object);
-/* ANNOTATION_EXCUSED, or 0. */
-size_t read_excused(const json_t *object);
+/* The networks that are cut off by the report on the present spec, each with its number of pods; NULL if there are none.
+ * The name is "" if the report has none. The caller owns the result. */
+json_t *read_cut_off(const json_t *object);
 
 /* The details. A zeroed struct is that of a node that has never reported. */
 struct node_status {

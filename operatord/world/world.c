@@ -36,8 +36,7 @@ uint64_t version_of(const json_t *object)
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
 JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
-	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {ANNOTATION_ACCEPT, NULL}, {ANNOTATION_EXCUSED, NULL},
-	{LEDGER_RELEASE, NULL});
+	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {ANNOTATION_ACCEPT, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -198,9 +197,9 @@ static void take_report(struct row *row, const json_t *object, uint64_t spec)
 	if (!is_only_part || !row->status.is_stale) {
 		free(row->message);
 		row->report = read_report(object, &row->message);
-		row->n_cut_off = read_cut_off(object);
+		json_decref(row->cut_off);
+		row->cut_off = read_cut_off(object);
 	}
-	row->n_excused = read_excused(object);
 	if (!row->exists)
 		row->since_ms = written_ms(object);
 	else if ((row->spec != spec && !is_only_part) || row->report != before)
@@ -268,7 +267,7 @@ static void object_deleted(struct row *row, uint64_t version)
 {
 	row->exists = row->recreate = false;
 	row->held = 0;
-	row->n_cut_off = row->n_excused = 0;
+	json_decref(take_ptr(row->cut_off));
 	read_ranges(row, NULL);
 	node_status_fini(&row->status);
 	if (version >= row->write.expected)
@@ -292,6 +291,7 @@ static void config_free(struct world *w, struct config *c)
 {
 	fallback_free(w, c);
 	HASH_DELETE(hh, w->configs, c);
+	node_spec_fini(&c->good);
 	json_decref(c->last_good);
 	json_decref(c->stopped);
 	world_cancel(w, &c->write);
@@ -523,8 +523,7 @@ const char *row_absence(const struct row *row)
 
 bool row_lacks_annotation(const struct row *row)
 {
-	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages) ||
-		row->n_excused != row_wanted_excused(row))
+	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages))
 		return true;
 	if (!row_is_current(row))
 		return !row->is_adopted && !row->is_foreign;

@@ -100,7 +100,7 @@ struct row {
 	bool has_spaces;      /* one of its address pools has an addressSpace */
 	bool has_annotations;
 	enum report report;
-	size_t n_cut_off, n_excused; /* read_cut_off() of that report, and read_excused() */
+	json_t *cut_off; /* read_cut_off() of that report */
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
 	uint64_t rest;          /* hash of all but its addresses in use */
@@ -174,6 +174,7 @@ struct config {
 	struct config *origin;   /* of a fallback: its ClusterConfig; otherwise NULL */
 	struct config *fallback; /* NULL unless the rollout is stopped, and an earlier one was complete */
 	json_t *last_good, *stopped; /* these members of the status as they should be, or NULL */
+	struct node_spec good;   /* the spec in last_good, while it is not the present one; otherwise its text is NULL */
 	uint64_t attempt;        /* a stable hash of the spec and of ANNOTATION_RETRY */
 	char change_id[CHANGE_ID_SIZE]; /* identifies the step from the last good spec to this one */
 	bool is_accepted;        /* ANNOTATION_ACCEPT has that ID */

@@ -49,6 +49,7 @@ void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
+	json_decref(row->cut_off);
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	node_status_fini(&row->status);

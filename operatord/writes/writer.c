@@ -146,16 +146,12 @@ static void patch_set(json_t *patch, const char *path, json_t *value)
 
 static void patch_annotations(json_t *patch, const struct world *world, const struct row *row)
 {
-	const size_t n_excused = row_wanted_excused(row);
-
 	if (!row->has_annotations)
 		patch_set(patch, "/metadata/annotations", json_object());
 	if (!str_equal(row->shortages, row->wanted_shortages))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
-	if (row->n_excused != n_excused)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_EXCUSED, n_excused > 0 ? json_sprintf("%zu", n_excused) : NULL);
 	if (!row->is_adopted && (row->step == STEP_REPLACE || row_is_current(row) || !row->is_foreign))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
 	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)

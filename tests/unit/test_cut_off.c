@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What operatord decides when nodes report running pods that are cut off. */
 #include <check.h>
+#include <inttypes.h>
 
+#include "common/base/siphash.h"
 #include "common/base/util.h"
 #include "common/record/json_member.h"
 #include "operatord/status/rollout.h"
@@ -13,43 +15,45 @@
 #define DEADLINE 1000
 #define PASSES   4
 
-enum { OLD = 1, NEW_SPEC = 2 };
+#define LAN(fields) "{\"networks\":[{" fields ",\"name\":\"lan\"},{\"name\":\"storage\"}]}"
+#define OLD         LAN("\"gateway\":\"192.0.2.1\"")
+#define MISTYPED    LAN("\"gateway\":\"192.0.2.254\"")
+#define OTHER_MTU   LAN("\"gateway\":\"192.0.2.1\",\"mtu\":1400")
 
 static const struct node_state {
 	char letter;
-	int spec;
-	const char *reason; /* of the condition Applied; NULL: it is True */
-	const char *cut_off, *excused;
-	bool is_down, is_overdue;
+	bool has_change;
+	const char *reason;  /* of the condition Applied; NULL: it is True */
+	const char *cut_off; /* the network in its lack */
+	const char *pods;    /* their number; NULL: 2 */
+	bool is_down, is_overdue, is_stale;
 } states[] = {
-	{.letter = 'o', .spec = OLD},
-	{.letter = 'a', .spec = NEW_SPEC},
-	{.letter = 'i', .spec = NEW_SPEC, .reason = REASON_INSPECTING},
-	{.letter = 'c', .spec = NEW_SPEC, .reason = REASON_CUT_OFF, .cut_off = "2"},
-	{.letter = 'd', .spec = NEW_SPEC, .reason = REASON_DEGRADED, .cut_off = "2"},
-	{.letter = 'n',
-		.spec = NEW_SPEC,
-		.reason = REASON_CUT_OFF}, /* the CRD drops the lacks */
-	{.letter = 'e',
-		.spec = NEW_SPEC,
-		.reason = REASON_CUT_OFF,
-		.cut_off = "2",
-		.excused = "2"},
-	{.letter = 'm',
-		.spec = NEW_SPEC,
-		.reason = REASON_CUT_OFF,
-		.cut_off = "3",
-		.excused = "2"},
-	{.letter = 'r', .spec = NEW_SPEC, .excused = "2"},
-	{.letter = 'I', .spec = OLD, .reason = REASON_INSPECTING},
-	{.letter = 'L', .spec = OLD, .reason = REASON_INSPECTING, .is_overdue = true},
-	{.letter = 'C', .spec = OLD, .reason = REASON_CUT_OFF, .cut_off = "2"},
-	{.letter = 'E', .spec = OLD, .reason = REASON_CUT_OFF, .cut_off = "2", .excused = "2"},
-	{.letter = 'H', .spec = OLD, .reason = REASON_CUT_OFF, .cut_off = "1"},
-	{.letter = 'U', .spec = OLD, .reason = REASON_INSPECTING, .is_down = true},
+	{.letter = 'a', .has_change = true},
+	{.letter = 'i', .has_change = true, .reason = REASON_INSPECTING},
+	{.letter = 'c', .has_change = true, .reason = REASON_CUT_OFF, .cut_off = "lan"},
+	{.letter = 'd', .has_change = true, .reason = REASON_DEGRADED, .cut_off = "lan"},
+	{.letter = 's', .has_change = true, .reason = REASON_CUT_OFF, .cut_off = "storage"},
+	/* the CRD drops the lacks */
+	{.letter = 'n', .has_change = true, .reason = REASON_CUT_OFF},
+	{.letter = 'o'},
+	{.letter = 'I', .reason = REASON_INSPECTING},
+	{.letter = 'L', .reason = REASON_INSPECTING, .is_overdue = true},
+	{.letter = 'C', .reason = REASON_CUT_OFF, .cut_off = "lan"},
+	{.letter = 'H', .reason = REASON_CUT_OFF, .cut_off = "lan", .pods = "1"},
+	{.letter = 'U', .reason = REASON_INSPECTING, .is_down = true},
 };
 
-enum twist { PLAIN, NO_LAST_GOOD, PROVEN, ACCEPTED, OTHER_ACCEPTED, NOT_STORED };
+enum twist {
+	PLAIN,
+	NO_LAST_GOOD,
+	PROVEN,
+	ACCEPTED,
+	OTHER_ACCEPTED,
+	NOT_STORED,
+	HARMLESS,         /* the change is OTHER_MTU */
+	STORED_TRIAL,     /* release 0.7.0 has stopped for n0, and awaits its return */
+	HARMLESS_ON_TRIAL /* both */
+};
 
 /* Each word of history is the nodes as a new operator finds them. It has only the status that the previous one wrote.
  * The steps are those of the last operator: R replaces the spec, and A writes only annotations. */
@@ -64,46 +68,50 @@ static const struct cut_off_case {
 	{"doo", PLAIN, "R..", "InProgress", "is returning"},
 	{"noo", PLAIN, "R..", "InProgress", "is returning"},
 	{"c", PLAIN, "R", "InProgress", "is returning"},
-	{"cca", PLAIN, "RR.", "InProgress", "node n0"},
-	{"aco aIo", PLAIN, "...", "InProgress", "is returning"},
-	/* the return cures all pods, or some */
-	{"aco aoo", PLAIN, "R..", "Stopped", "not even its filters"},
+	{"aco aoo", PLAIN, "R..", "Stopped", "is undone"},
 	{"aco aoo ooo", PLAIN, "...", "Stopped", "node n1"},
 	{"c o", PLAIN, ".", "Stopped", ANNOTATION_ACCEPT "=c"},
-	{"aco aHo", PLAIN, "RA.", "Stopped", "No part of the change"},
-	/* the node does not say */
-	{"aco aUo", PLAIN, "R..", "Stopped", "No part of the change"},
-	{"aco aLo", PLAIN, "R..", "Stopped", "No part of the change"},
-	/* the return cures none */
-	{"aco aCo", PLAIN, ".A.", "InProgress", "is returning"},
-	{"aco aCo aEo", PLAIN, ".R.", "InProgress", ""},
-	{"aco aCo aEo aeo", PLAIN, "..R", "InProgress", ""},
-	{"aco aeo", PLAIN, "..R", "InProgress", ""},
-	{"aee", PLAIN, "...", "Complete", ""},
-	{"ec", PLAIN, ".R", "InProgress", "node n1"},
-	{"mo", PLAIN, "R.", "InProgress", "is returning"},
-	{"ro", PLAIN, "AR", "InProgress", ""},
-	/* the pods recover before the return */
-	{"co ao", PLAIN, ".R", "InProgress", ""},
+	/* the number of pods decides nothing */
+	{"aco aHo", PLAIN, "R..", "Stopped", "is undone"},
+	{"aco aCo", PLAIN, "R..", "Stopped", "is undone"},
+	{"co ao", PLAIN, "R.", "InProgress", "is returning"},
+	/* the change has not touched the next hops of that network */
+	{"co", HARMLESS, ".R", "InProgress", ""},
+	{"no", HARMLESS, ".R", "InProgress", ""},
+	{"cc", HARMLESS, "..", "Complete", ""},
+	{"so", PLAIN, ".R", "InProgress", ""},
+	{"sc", PLAIN, "RR", "InProgress", "node n1"},
+	/* the node does not report on its return */
+	{"aco aUo", PLAIN, "R..", "Stopped", "is undone"},
+	{"aco aLo", PLAIN, "R..", "Stopped", "is undone"},
+	{"Io", STORED_TRIAL, "..", "InProgress", "is returning"},
+	{"oa", STORED_TRIAL, ".R", "Stopped", "is undone"},
+	{"oa", HARMLESS_ON_TRIAL, "R.", "InProgress", ""},
 	{"coo", NO_LAST_GOOD, "...", "Stopped", "keeps the change"},
-	{"ca", PROVEN, "A.", "Complete", ""},
+	{"co ao", NO_LAST_GOOD, ".R", "InProgress", ""},
+	{"ca", PROVEN, "..", "Complete", ""},
 	{"co oo oo", ACCEPTED, "R.", "InProgress", ""},
 	{"co oo co", ACCEPTED, ".R", "InProgress", ""},
-	{"co oo oo", OTHER_ACCEPTED, "..", "Stopped", "No part of the change"},
+	{"co oo oo", OTHER_ACCEPTED, "..", "Stopped", "is undone"},
 };
+
+static const char *change_of(enum twist twist)
+{
+	return twist == HARMLESS || twist == HARMLESS_ON_TRIAL ? OTHER_MTU : MISTYPED;
+}
 
 static json_t *applied_condition(const struct node_state *n)
 {
-	json_t *lacks =
-		n->cut_off ? json_pack("[{ss ss}]", "code", LACK_CUT_OFF, "subject", n->cut_off)
-			   : NULL;
+	json_t *lacks = n->cut_off ? json_pack("[{ss ss ss}]", "code", LACK_CUT_OFF, "entry",
+					     n->cut_off, "subject", n->pods ? n->pods : "2")
+				   : NULL;
 
 	return json_pack("{ss ss ss* ss so*}", "type", "Applied", "status",
 		n->reason ? "False" : "True", "reason", n->reason, "message", "network lan",
 		CONDITION_LACKS, lacks);
 }
 
-static void add_node(struct world *w, const char *name, char letter)
+static void add_node(struct world *w, const char *name, char letter, enum twist twist)
 {
 	const struct node_state *n = states;
 	json_auto_t *node = NULL, *object = NULL;
@@ -112,28 +120,40 @@ static void add_node(struct world *w, const char *name, char letter)
 		n++;
 	node = json_pack("{s{ss} s{s[{ss ss}]}}", "metadata", "name", name, "status",
 		"conditions", "type", "Ready", "status", n->is_down ? "Unknown" : "True");
-	object = json_pack("{s{ss ss s[{ss}] ss si s{ss*}} s{si} s{si s[{ss ss} o]}}",
-		"metadata", "name", name, "uid", name, "managedFields", "manager",
-		OPERATOR_FIELD_MANAGER, "resourceVersion", "7", "generation", 3, "annotations",
-		ANNOTATION_EXCUSED, n->excused, "spec", "version", n->spec, "status",
-		"observedGeneration", 3, "conditions", "type", "Accepted", "status", "True",
-		applied_condition(n));
+	object = json_pack("{s{ss ss s[{ss}] ss si s{ss}} so s{si s[{ss ss} o]}}", "metadata",
+		"name", name, "uid", name, "managedFields", "manager", OPERATOR_FIELD_MANAGER,
+		"resourceVersion", "7", "generation", 3, "annotations", ANNOTATION_SOURCE,
+		n->has_change ? "all/2" : "all/1", "spec",
+		json_loads(n->has_change ? change_of(twist) : OLD, 0, NULL), "status",
+		"observedGeneration", n->is_stale ? 2 : 3, "conditions", "type", "Accepted",
+		"status", "True", applied_condition(n));
 	(void)world_event(w, SOURCE_NODES, KUBE_ADDED, node);
 	(void)world_event(w, SOURCE_OBJECTS, KUBE_ADDED, object);
 	world_row(w, name)->since_ms = NOW - (n->is_overdue ? 2 * DEADLINE : 1);
 }
 
+static json_t *stored_trial(enum twist twist)
+{
+	const char *spec = change_of(twist);
+	cleanup_free char *hash = xasprintf("%016" PRIx64, siphash_stable(spec, strlen(spec)));
+
+	if (twist != STORED_TRIAL && twist != HARMLESS_ON_TRIAL)
+		return NULL;
+	return json_pack("{ss ss ss ss si}", "node", "n0", "message",
+		"running pods are cut off", "attempt", hash, "variant", hash, "podsCutOff", 2);
+}
+
 static json_t *make_config(enum twist twist)
 {
-	json_t *last_good =
-		twist == NO_LAST_GOOD
-			? NULL
-			: json_pack("{si ss}", "generation", 1, SAVED_SPEC,
-				  twist == PROVEN ? "{\"version\":2}" : "{\"version\":1}");
+	json_t *last_good = twist == NO_LAST_GOOD
+				    ? NULL
+				    : json_pack("{si ss}", "generation", 1, SAVED_SPEC,
+					      twist == PROVEN ? MISTYPED : OLD);
 
-	return json_pack("{s{ss ss ss si s{}} s{s{si}} s{so*}}", "metadata", "name", "all",
+	return json_pack("{s{ss ss ss si s{}} s{so} s{so* so*}}", "metadata", "name", "all",
 		"uid", "u", "resourceVersion", "1", "generation", 2, "annotations", "spec",
-		"spec", "version", NEW_SPEC, "status", STATUS_LAST_GOOD, last_good);
+		"spec", json_loads(change_of(twist), 0, NULL), "status", STATUS_LAST_GOOD,
+		last_good, STATUS_STOPPED, stored_trial(twist));
 }
 
 /* Returns the status. No NodeConfig is written. */
@@ -145,7 +165,7 @@ static json_t *run_operator(
 	for (size_t i = 0; nodes[i]; i++) {
 		cleanup_free char *name = xasprintf("n%zu", i);
 
-		add_node(w, name, nodes[i]);
+		add_node(w, name, nodes[i], twist);
 	}
 	for (int pass = 0; pass < PASSES; pass++) {
 		(void)world_event(w, SOURCE_CONFIGS, KUBE_ADDED, config);

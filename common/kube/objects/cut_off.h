@@ -10,10 +10,8 @@
 #define REASON_INSPECTING "InspectingPods"
 #define LACK_INSPECTING   "inspecting-pods"
 
-/* Pods had reached their router before a change and have not since, or a pod has the gateway's address. Each network has one
- * lack, whose subject is the number of these pods. The reason is another if the node also lacks something that concerns all networks. */
+/* A next hop of a network is silent while the one that it has replaced answers, or a running pod has the gateway's address. Each such
+ * network has one lack. Its entry is the network's name, and its subject is the number of pods, at least 1.
+ * The reason is another if the node also lacks something that concerns all networks. */
 #define REASON_CUT_OFF "PodsCutOff"
 #define LACK_CUT_OFF   "pods-cut-off"
-
-/* Set by the operator: how many of these pods are also cut off with the last good spec. They stop no rollout. */
-#define ANNOTATION_EXCUSED "netclaim-cut-off-before"
