@@ -65,6 +65,14 @@ static void count_busy(const struct row *row, struct config *c)
 	c->awaited = row_first_by_name(c->awaited, row);
 }
 
+static void set_back(struct pass *p, struct row *row, const struct config *c)
+{
+	if (!c->fallback || row->is_set_back)
+		return;
+	row->is_set_back = true;
+	p->next = p->now;
+}
+
 /* A node that is only slow may need the reboot, as for a new driverName, so it is not set back while it is off. */
 static void count_obstacle(struct pass *p, struct row *row, struct config *c)
 {
@@ -72,10 +80,8 @@ static void count_obstacle(struct pass *p, struct row *row, struct config *c)
 
 	if (!c->obstacle || row->report != REPORT_PENDING)
 		c->obstacle = row;
-	if (c->fallback && (row->is_down || has_rebooted)) {
-		row->is_set_back = true;
-		p->next = p->now;
-	}
+	if (row->is_down || has_rebooted)
+		set_back(p, row, c);
 }
 
 static void count_report(struct pass *p, struct row *row, struct config *c)
@@ -93,10 +99,8 @@ static void count_report(struct pass *p, struct row *row, struct config *c)
 		if ((row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK) && !config_is_proven(c))
 			count_obstacle(p, row, c);
 		/* It got the change while it was off, and must not boot into it. */
-		if (c->fallback && row->report == REPORT_PENDING && row->status.is_stale) {
-			row->is_set_back = true;
-			p->next = p->now;
-		}
+		if (row->report == REPORT_PENDING && row->status.is_stale)
+			set_back(p, row, c);
 		return;
 	}
 	switch (row->report) {

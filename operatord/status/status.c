@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status/status.h"
 
+#include "common/base/shorten.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
@@ -8,6 +9,7 @@
 #include "operatord/world/fallback.h"
 
 #define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
+#define MAX_PROTECTIONS 500 /* bytes of a list of filters and limits */
 
 /* A condition as it should be; status NULL: there should be none. */
 struct wanted {
@@ -63,6 +65,29 @@ static char *awaited_text(const struct row *row)
 		row->is_silent);
 }
 
+static void describe_protections(const struct config *c, struct buf *to)
+{
+	struct protections all = {};
+	const struct {
+		const struct strlist *names;
+		const char *text;
+	} parts[] = {
+		{&all.kept, "A node that gets it keeps these values of the change, which may be stricter"},
+		{&all.unkept, "These values of the change would make it invalid, so a node that runs a later configuration is not set back"},
+	};
+
+	if (c->fallback)
+		fallback_list_protections(c, &all);
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		cleanup_free char *joined = strlist_join(parts[i].names, ", "), *names = str_shorten(joined, MAX_PROTECTIONS);
+
+		str_sanitize(names);
+		if (parts[i].names->n > 0)
+			buf_printf(to, ". %s: %s", parts[i].text, names);
+	}
+	protections_fini(&all);
+}
+
 static char *stop_text(const struct config *c)
 {
 	const struct row *obstacle = c->obstacle;
@@ -77,6 +102,7 @@ static char *stop_text(const struct config *c)
 		buf_printf(&text, ". The last good configuration, generation %lld, stays in force on %zu of %zu node%s",
 			(long long)json_integer_value(json_object_get(c->last_good, "generation")),
 			c->tally.selected - c->tally.updated, c->tally.selected, plural(c->tally.selected));
+	describe_protections(c, &text);
 	if (!c->mistake && (!obstacle || obstacle->is_down))
 		buf_printf(&text, ". To try the same spec again: kubectl annotate --overwrite ndcc %s " ANNOTATION_RETRY "=$(date +%%s)", c->name);
 	return buf_take(&text);
@@ -97,6 +123,7 @@ static char *cut_off_text(const struct config *c)
 		buf_printf(&text, ". The change is undone: all nodes get the last good configuration, generation %lld", generation);
 	else
 		buf_puts(&text, ". No last good configuration is known, so the node keeps the change");
+	describe_protections(c, &text);
 	buf_printf(&text, ". Correct the change. To apply it all the same, set the chart's value acceptChange to %s, or: kubectl annotate --overwrite ndcc %s " ANNOTATION_ACCEPT "=%s",
 		c->change_id, c->name, c->change_id);
 	return buf_take(&text);

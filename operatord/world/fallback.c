@@ -201,6 +201,7 @@ static void fallback_new(struct world *w, struct config *c, const char *text)
 		.origin = c, .whole_hash = hash_of_text(text),
 		.generation = json_integer_value(json_object_get(c->last_good, "generation")));
 	node_spec_init(&c->fallback->spec, spec);
+	c->fallback->spec.newer = &c->spec;
 	HASH_ADD_KEYPTR(
 		hh, w->configs, c->fallback->name, strlen(c->fallback->name), c->fallback);
 	w->replan = w->has_new_specs = true;
@@ -236,6 +237,27 @@ void fallbacks_update(struct world *w)
 	}
 }
 
+static int compare_texts(const void *a, const void *b)
+{
+	return strcmp(*(char *const *)a, *(char *const *)b);
+}
+
+static void add_sorted(struct strlist *to, const struct strlist *from)
+{
+	for (size_t i = 0; i < from->n; i++)
+		strlist_add_once(to, from->v[i]);
+	if (from->n > 0)
+		qsort(to->v, to->n, sizeof(*to->v), compare_texts);
+}
+
+void fallback_list_protections(const struct config *c, struct protections *to)
+{
+	for (const struct variant *v = c->fallback->spec.variants; v; v = v->hh.next) {
+		add_sorted(&to->kept, &v->protections.kept);
+		add_sorted(&to->unkept, &v->protections.unkept);
+	}
+}
+
 json_t *row_encode_source(const struct row *row)
 {
 	const struct config *owner = row->owner;
@@ -255,11 +277,11 @@ void row_read_source(struct row *row, const char *text)
 /* Whether the NodeConfig has an older spec than the last good one, as after a restore. A newer spec may stay: it is from an earlier stopped
  * rollout, and works on this node. */
 static bool predates_fallback(
-	const struct config *c, const struct row *row, const struct variant *old)
+	const struct config *c, const struct row *row, const struct variant *good)
 {
 	return (row->source_name != hash_of_text(c->name) ||
 		       row->source_generation < c->fallback->generation) &&
-	       row->spec != old->hash && row->spec != variant_hash(old, &row->ranges);
+	       !row_has_variant(row, good);
 }
 
 static bool has_ranges_of(const struct variant *v, const struct supply *old)
@@ -277,9 +299,17 @@ static bool has_ranges_of(const struct variant *v, const struct supply *old)
 bool fallback_takes(
 	struct config *c, const struct row *row, const struct variant *wanted, bool has_it)
 {
-	const struct variant *old;
+	const struct variant *old = node_spec_variant(&c->fallback->spec, &row->labels);
+	const struct variant *good = node_spec_variant(&c->good, &row->labels);
 
-	if (!row->exists || (!row->has_pools && !has_it) || row->is_set_back)
+	if (!row->exists || (!row->has_pools && !has_it))
+		return true;
+	/* The node may run a protection that the fallback cannot have. */
+	if (old->protections.unkept.n > 0 && !predates_fallback(c, row, good) &&
+		!row_has_variant(row, good) && !row_has_variant(row, old))
+		return false;
+	/* If only protections have changed, there is nothing to set back, and the node can still show that they work. */
+	if (row->is_set_back && !(has_it && old->hash == wanted->hash))
 		return true;
 	if (stop_is_for_pods(c) && stop_is_stored(c))
 		return true;
@@ -287,8 +317,7 @@ bool fallback_takes(
 		return wanted->mistake != NULL;
 	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->cut_off)
 		return true; /* by an earlier change */
-	old = node_spec_variant(&c->fallback->spec, &row->labels);
-	if (predates_fallback(c, row, old))
+	if (predates_fallback(c, row, good))
 		return true;
 	ARRAY_FOR_EACH (const struct supply, supply, old->spec->supplies, old->spec->n_supplies)
 		if (variant_has_supply(old, supply) && !has_ranges_of(wanted, supply))

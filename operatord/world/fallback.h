@@ -7,6 +7,7 @@
  *
  * While a rollout is stopped, the last good spec is a second struct config, the fallback. It owns the nodes that must run that spec.
  * They get their addresses from the division like any others, so a fallback brings back no former part.
+ * Nor does it bring back a looser filter or limit: each of its variants keeps the protections of the present spec (protections.h).
  */
 
 #include "operatord/world/world.h"
@@ -50,6 +51,8 @@ void fallback_free(struct world *w, struct config *c);
 json_t *row_encode_source(const struct row *row);
 /* text may be NULL. */
 void row_read_source(struct row *row, const char *text);
+/* Adds the protections of all variants of c's fallback to *to, sorted and each once. */
+void fallback_list_protections(const struct config *c, struct protections *to);
 /* Whether the fallback of c should own this node, for which c has this variant. has_it: the NodeConfig has that variant. */
 bool fallback_takes(
 	struct config *c, const struct row *row, const struct variant *wanted, bool has_it);

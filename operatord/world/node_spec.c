@@ -117,6 +117,7 @@ static void free_variants(struct node_spec *s)
 		free(v->mistake);
 		json_decref(v->tree);
 		json_decref(v->next_hops);
+		protections_fini(&v->protections);
 		ip_set_fini(&v->ranges);
 		free(v);
 	}
@@ -192,43 +193,76 @@ static char *annotate_ranges(const struct variant *v)
 }
 
 /* The message is about the spec as the user wrote it. But a node checks the divided form, so a spec passes if that is valid. */
-static char *find_mistake(const struct variant *v, const json_t *given)
+static char *find_mistake(spec_check_fn *check, const struct variant *v, const json_t *given)
 {
-	cleanup_free char *mistake = v->spec->check ? v->spec->check(given) : NULL;
+	cleanup_free char *mistake = check ? check(given) : NULL;
 	json_auto_t *divided = mistake ? variant_render(v, &v->ranges) : NULL;
-	cleanup_free char *of_divided = divided ? v->spec->check(divided) : NULL;
+	cleanup_free char *of_divided = divided ? check(divided) : NULL;
 
 	return of_divided ? take_ptr(mistake) : NULL;
 }
 
-/* Takes has_entry. */
-static struct variant *variant_new(const struct node_spec *s, bool *has_entry)
+static void variant_set_content(struct variant *v, const json_t *given)
+{
+	bool has_supplies = false;
+
+	for (size_t i = 0; i < v->spec->n_supplies; i++)
+		has_supplies |= v->has_supply[i];
+	v->text = json_canonical(given);
+	v->hash = json_hash(given);
+	v->tree = has_supplies ? spec_with_address_pools(given) : NULL;
+}
+
+/* ctx is a variant that has its supplies, and no content yet. */
+static bool is_valid_content(const void *ctx, const json_t *given)
+{
+	struct variant trial = *(const struct variant *)ctx;
+	cleanup_free char *mistake = NULL;
+
+	variant_set_content(&trial, given);
+	mistake = find_mistake(trial.spec->newer->check, &trial, given);
+	free(trial.text);
+	json_decref(trial.tree);
+	return !mistake;
+}
+
+static json_t *parse_spec(const char *text)
+{
+	return json_loads(text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+}
+
+/* Takes has_entry. newer may be NULL. */
+static struct variant *variant_new(
+	const struct node_spec *s, bool *has_entry, const struct variant *newer)
 {
 	json_auto_t *given =
-		s->tree ? spec_with_networks(s->tree, has_entry)
-			: json_loads(s->text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+		s->tree ? spec_with_networks(s->tree, has_entry) : parse_spec(s->text);
 	struct variant *v = NEW(struct variant, .spec = s, .has_entry = has_entry,
-		.has_supply = xcalloc(s->n_supplies + 1, sizeof(bool)),
-		.text = json_canonical(given), .hash = json_hash(given));
+		.has_supply = xcalloc(s->n_supplies + 1, sizeof(bool)));
 
 	for (size_t i = 0; i < s->n_supplies; i++) {
 		v->has_supply[i] = needs_supply(v, given, &s->supplies[i]);
-		if (!v->has_supply[i])
-			continue;
-		ip_set_add(&v->ranges, &s->supplies[i].ranges);
-		if (!v->tree)
-			v->tree = spec_with_address_pools(given);
+		if (v->has_supply[i])
+			ip_set_add(&v->ranges, &s->supplies[i].ranges);
 	}
+	if (newer) {
+		json_auto_t *older = given, *change = parse_spec(newer->text);
+
+		given = protections_keep(older, change, is_valid_content, v, &v->protections);
+	}
+	variant_set_content(v, given);
 	v->annotation = annotate_ranges(v);
 	v->annotation_hash = services_hash(v->annotation);
-	v->mistake = find_mistake(v, given);
+	v->mistake = find_mistake(s->check, v, given);
 	v->next_hops = next_hops_of_spec(given);
 	return v;
 }
 
-const struct variant *node_spec_variant(struct node_spec *s, const struct labels *labels)
+/* With takes_invalid, an entry with an invalid selector stands in if no entry of its name selects the node. */
+static const struct variant *find_variant(struct node_spec *s, const struct labels *labels,
+	const struct variant *newer, bool takes_invalid)
 {
-	const size_t key_size = (s->n_entries + 1) * sizeof(bool);
+	const size_t key_size = s->n_entries * sizeof(bool) + sizeof(newer->hash);
 	cleanup_free bool *has_entry = xcalloc(1, key_size), *has_name = xcalloc(1, key_size);
 	struct variant *v;
 
@@ -236,12 +270,23 @@ const struct variant *node_spec_variant(struct node_spec *s, const struct labels
 		if (!has_name[s->entries[i].first] &&
 			network_entry_selects(&s->entries[i], labels))
 			has_entry[i] = has_name[s->entries[i].first] = true;
+	for (size_t i = 0; i < s->n_entries && takes_invalid; i++)
+		if (!has_name[s->entries[i].first] && s->entries[i].is_invalid)
+			has_entry[i] = has_name[s->entries[i].first] = true;
+	if (newer)
+		memcpy(&has_entry[s->n_entries], &newer->hash, sizeof(newer->hash));
 	HASH_FIND(hh, s->variants, has_entry, key_size, v);
 	if (v)
 		return v;
-	v = variant_new(s, take_ptr(has_entry));
+	v = variant_new(s, take_ptr(has_entry), newer);
 	HASH_ADD_KEYPTR(hh, s->variants, v->has_entry, key_size, v);
 	return v;
+}
+
+const struct variant *node_spec_variant(struct node_spec *s, const struct labels *labels)
+{
+	return find_variant(
+		s, labels, s->newer ? find_variant(s->newer, labels, NULL, true) : NULL, false);
 }
 
 bool variant_has_supply(const struct variant *v, const struct supply *supply)
@@ -317,7 +362,7 @@ json_t *variant_render(const struct variant *v, const struct ip_set *part)
 	json_t *spec, *pools;
 
 	if (!v->tree)
-		return json_loads(v->text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+		return parse_spec(v->text);
 	spec = json_copy(v->tree);
 	pools = json_array();
 	JSON_FOR_EACH (pool, json_object_get(v->tree, "addressPools"))

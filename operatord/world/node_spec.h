@@ -10,6 +10,7 @@
 #include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/selector.h"
 #include "common/record/ip_set.h"
+#include "operatord/world/protections.h"
 
 /* An entry of spec.networks. */
 struct network_entry {
@@ -40,19 +41,21 @@ struct supply {
 	char *shortage; /* who has the addresses, while n_short > 0 and none is unused; else NULL */
 };
 
-/* The spec for all nodes that get the same entries of spec.networks. */
+/* The spec for all nodes that get the same entries of spec.networks, and the same variant of a newer spec. */
 struct variant {
-	UT_hash_handle hh; /* by has_entry */
+	UT_hash_handle
+		hh; /* by has_entry, which is followed by the hash of the newer variant */
 	const struct node_spec *spec;
 	bool *has_entry, *has_supply; /* by the indexes of the spec's arrays */
 	char *text;                   /* JSON, with the whole ranges */
 	uint64_t hash;                /* of text */
 	json_t *tree; /* with an address pool for each supply; NULL if it has no supply */
-	struct ip_set ranges;     /* of its supplies */
-	char *annotation;         /* ANNOTATION_RANGES; NULL if it has no supply */
-	uint64_t annotation_hash; /* services_hash() of that */
-	char *mistake;            /* why every node would refuse it, or NULL */
-	json_t *next_hops;        /* next_hops_of_spec() */
+	struct ip_set ranges;           /* of its supplies */
+	char *annotation;               /* ANNOTATION_RANGES; NULL if it has no supply */
+	uint64_t annotation_hash;       /* services_hash() of that */
+	char *mistake;                  /* why every node would refuse it, or NULL */
+	json_t *next_hops;              /* next_hops_of_spec() */
+	struct protections protections; /* of the newer variant */
 };
 
 /* Returns why a node would refuse this spec, which the caller frees, or NULL. */
@@ -72,6 +75,8 @@ struct node_spec {
 	bool has_spaces;        /* a supply has an address space of its own */
 	bool nodes_via_eth0;
 	spec_check_fn *check; /* NULL: no variant has a mistake */
+	struct node_spec
+		*newer; /* of a fallback: the spec whose protections its variants keep */
 	struct variant *variants;
 };
 

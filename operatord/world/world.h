@@ -336,6 +336,8 @@ void world_drop_unused(struct world *w);
 
 /* Whether an annotation of the NodeConfig must be written. */
 bool row_lacks_annotation(const struct row *row);
+/* Whether the NodeConfig has this spec, with whatever part. */
+bool row_has_variant(const struct row *row, const struct variant *v);
 /* Whether the NodeConfig has the spec of its owner, or what the server makes of it. */
 bool row_is_current(const struct row *row);
 /* The address pools of its NodeConfig with the node's present part, owned by the caller; NULL if they have it. */

@@ -107,13 +107,6 @@ static bool is_declared_off(const struct world *w, const struct row *row)
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
 
-/* Release 0.2.0 copied the spec unchanged, with the whole ranges. */
-static bool has_spec_of(const struct row *row, const struct variant *v)
-{
-	return row->exists &&
-	       (row->spec == v->hash || row->spec == variant_hash(v, &row->ranges));
-}
-
 /* Moves a node between its ClusterConfig and the fallback of that. */
 static void choose_spec(struct world *w, struct row *row)
 {
@@ -126,7 +119,7 @@ static void choose_spec(struct world *w, struct row *row)
 		return;
 	wanted = node_spec_variant(&c->spec, &row->labels);
 	has_it = row->compared == wanted->hash ? row->has_spec || row_is_current(row)
-					       : has_spec_of(row, wanted);
+					       : row_has_variant(row, wanted);
 	owner = fallback_takes(c, row, wanted, has_it) ? c->fallback : c;
 	if (owner == row->owner)
 		return;
@@ -149,7 +142,8 @@ static void update_owners(struct world *w)
 static bool is_kept(const struct world *w, const struct row *row)
 {
 	for (struct config *c = w->configs; row->is_node && !row->is_off && c; c = c->hh.next)
-		if (c->invalid && has_spec_of(row, node_spec_variant(&c->spec, &row->labels)))
+		if (c->invalid &&
+			row_has_variant(row, node_spec_variant(&c->spec, &row->labels)))
 			return true;
 	return false;
 }
@@ -173,7 +167,7 @@ static void compare_spec(struct row *row)
 	row->compared = row->variant->hash;
 	row->wanted = variant_hash(row->variant, &row->holding.part);
 	row->has_spec =
-		(row->exists && row->spec == row->wanted) || has_spec_of(row, row->variant);
+		(row->exists && row->spec == row->wanted) || row_has_variant(row, row->variant);
 	pools = row->has_spec ? NULL : row_new_address_pools(row);
 	row->new_pools = json_hash(pools);
 }

@@ -75,6 +75,13 @@ void row_drop_if_unused(struct world *w, struct row *row)
 	row_free(row);
 }
 
+/* Release 0.2.0 copied the spec unchanged, with the whole ranges. */
+bool row_has_variant(const struct row *row, const struct variant *v)
+{
+	return row->exists &&
+	       (row->spec == v->hash || row->spec == variant_hash(v, &row->ranges));
+}
+
 bool row_is_current(const struct row *row)
 {
 	return row->exists &&
