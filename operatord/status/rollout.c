@@ -46,15 +46,19 @@ static bool has_spec(const struct row *row)
 	return row->has_spec || row_is_current(row);
 }
 
-/* Whether an undo still waits for the node. It waits only briefly for a node that does not answer at all. */
+static bool has_failed(const struct row *row)
+{
+	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK;
+}
+
+/* Whether an undo still waits for the node's report. */
 static bool awaits_report(struct pass *p, const struct row *row)
 {
-	const bool is_mute = row->report == REPORT_NONE || row->status.is_stale;
-	const uint64_t deadline_ms = p->limits->deadline_ms;
-
-	if (row->is_down || (row->report != REPORT_PENDING && row->report != REPORT_NONE))
+	if (row->is_down || row->is_silent)
 		return false;
-	return !has_come(p, row->since_ms + (is_mute ? MIN(p->limits->silence_ms, deadline_ms) : deadline_ms));
+	if (row->report == REPORT_NONE)
+		return !has_come(p, row->since_ms + p->limits->silence_ms);
+	return row->report == REPORT_PENDING && !has_come(p, row->since_ms + p->limits->deadline_ms);
 }
 
 /* --- counting ----------------------------------------------------------------------------- */
@@ -96,7 +100,7 @@ static void count_report(struct pass *p, struct row *row, struct config *c)
 	c->tally.silent += row->report == REPORT_NONE;
 	c->tally.refused += row->report == REPORT_REFUSED;
 	if (row->is_down) {
-		if ((row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK) && !config_is_proven(c))
+		if (has_failed(row) && !config_is_proven(c))
 			count_obstacle(p, row, c);
 		/* It got the change while it was off, and must not boot into it. */
 		if (row->report == REPORT_PENDING && row->status.is_stale)
@@ -126,6 +130,26 @@ static void count_report(struct pass *p, struct row *row, struct config *c)
 	}
 }
 
+static bool is_being_replaced(const struct row *row)
+{
+	return row->exists && is_written(row) && row->write.step != STEP_ADDRESSES;
+}
+
+/* Counts the nodes that are returning to the last good spec. The fallback does not own all of them until they report. */
+static void count_return(struct pass *p, const struct row *row, struct config *fallback)
+{
+	if (row->owner != fallback) {
+		if (!has_spec(row) && row->source_generation == fallback->generation)
+			fallback->tally.busy += awaits_report(p, row);
+	} else if (!has_spec(row)) {
+		fallback->tally.busy += !row->is_down && is_being_replaced(row);
+	} else {
+		fallback->tally.busy += awaits_report(p, row);
+		if (has_failed(row) && row->variant->protections.kept.n > 0)
+			fallback->obstacle = row;
+	}
+}
+
 static void count(struct pass *p, struct row *row)
 {
 	struct config *c = row_cluster_config(row);
@@ -137,8 +161,10 @@ static void count(struct pass *p, struct row *row)
 		c->unstorable = row_first_by_name(c->unstorable, row);
 	c->tally.selected++;
 	c->tally.down += row->is_down;
+	if (c->fallback)
+		count_return(p, row, c->fallback);
 	if (row->owner != c) {
-		row->held = 0;
+		row->held = has_spec(row) ? row->variant->hash : 0;
 		c->tally.down_behind += row->is_down;
 	} else if (has_spec(row)) {
 		row->held = row->variant->hash;
@@ -146,7 +172,7 @@ static void count(struct pass *p, struct row *row)
 		count_report(p, row, c);
 	} else if (row->is_down) {
 		c->tally.down_behind++;
-	} else if (row->exists && is_written(row) && row->write.step != STEP_ADDRESSES) {
+	} else if (is_being_replaced(row)) {
 		count_busy(row, c);
 	}
 }
@@ -238,12 +264,42 @@ static bool is_tried(const struct tally *t)
 	return t->working > 0 || (t->busy == 0 && t->updated + t->down_behind == t->selected);
 }
 
+/* Whether the node does not run what it has now: then the change may help, and can do little
+ * harm. */
+static bool has_trouble(const struct row *row)
+{
+	return has_failed(row) || row->report == REPORT_PENDING || row->cut_off;
+}
+
+/* For a node that a fallback owns: whether a stopped rollout has reached it. */
+static bool has_later_spec(const struct row *row)
+{
+	return row->source_generation > row->owner->generation;
+}
+
+/* A node that the rollout has not reached only gets the kept protections. It does without them while they may be why another node fails. */
+static bool may_return(const struct pass *p, const struct row *row)
+{
+	struct config *fallback = row->owner;
+
+	if (fallback->obstacle && !has_later_spec(row) && !has_trouble(row))
+		return false;
+	if (row->is_down)
+		return true;
+	if (fallback->tally.busy >= limit_of(p, fallback->origin))
+		return false;
+	fallback->tally.busy++;
+	return true;
+}
+
 static bool may_change(const struct pass *p, const struct row *row)
 {
 	struct config *c = row->owner;
 
-	if (c->origin || row->held == row->variant->hash)
+	if (row->held == row->variant->hash)
 		return true;
+	if (c->origin)
+		return may_return(p, row);
 	if (config_is_stopped(c))
 		return false;
 	if (row->is_down)
@@ -299,12 +355,16 @@ static enum step decide(struct pass *p, const struct row *row)
 	return row->recreate ? STEP_DELETE : STEP_REPLACE;
 }
 
-/* Whether the node does not run what it has now: then the change may help, and can do little
- * harm. */
-static bool has_trouble(const struct row *row)
+/* The order in which nodes get their turn. */
+enum rank { RANK_CUT_OFF, RANK_TROUBLE, RANK_HEALTHY, RANK_NOT_REACHED, RANKS };
+
+static enum rank rank_of(const struct row *row)
 {
-	return row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->report == REPORT_PENDING ||
-	       row->cut_off;
+	if (row->owner && config_count_blamed_pods(row_cluster_config(row), row) > 0)
+		return RANK_CUT_OFF;
+	if (has_trouble(row))
+		return RANK_TROUBLE;
+	return row->owner && row->owner->origin && !has_later_spec(row) ? RANK_NOT_REACHED : RANK_HEALTHY;
 }
 
 uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, uint64_t now)
@@ -319,12 +379,10 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 		count(&p, row);
 	FOR_EACH_CLUSTER_CONFIG (c, w)
 		remember_outcome(&p, c);
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		if (has_trouble(row))
-			row->step = decide(&p, row);
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		if (!has_trouble(row))
-			row->step = decide(&p, row);
+	for (int rank = 0; rank < RANKS; rank++)
+		FOR_EACH_NODE (row, w)
+			if (rank_of(row) == (enum rank)rank)
+				row->step = decide(&p, row);
 	return p.next;
 }
 

@@ -24,6 +24,9 @@
  * undone on all nodes, and waits for an administrator. The node has the proof, so nothing that happens to its pods afterwards
  * counts. A report about any other network stops nothing.
  *
+ * Nodes return to the last good spec within the same limit, which the fallback's tally counts by itself: the nodes that the change has
+ * broken must not hold up their own cure. A returning node is busy only until it reports anything final, or its time is up.
+ *
  * A node that is not Ready is not busy. It gets the spec when another node runs it,
  * so that nodes which come back together do not all begin with one that no node has tried.
  */

@@ -26,7 +26,7 @@ static const struct node_state {
 	const char *reason;  /* of the condition Applied; NULL: it is True */
 	const char *cut_off; /* the network in its lack */
 	const char *pods;    /* their number; NULL: 2 */
-	bool is_down, is_overdue, is_stale;
+	bool is_down, is_overdue, is_stale, is_silent;
 } states[] = {
 	{.letter = 'a', .has_change = true},
 	{.letter = 'i', .has_change = true, .reason = REASON_INSPECTING},
@@ -40,6 +40,9 @@ static const struct node_state {
 	{.letter = 'L', .reason = REASON_INSPECTING, .is_overdue = true},
 	{.letter = 'C', .reason = REASON_CUT_OFF, .cut_off = "lan"},
 	{.letter = 'H', .reason = REASON_CUT_OFF, .cut_off = "lan", .pods = "1"},
+	{.letter = 'S', .is_stale = true},
+	{.letter = 'M', .is_stale = true, .is_silent = true},
+	{.letter = 'u', .has_change = true, .is_down = true},
 	{.letter = 'U', .reason = REASON_INSPECTING, .is_down = true},
 };
 
@@ -80,8 +83,21 @@ static const struct cut_off_case {
 	{"no", HARMLESS, ".R", "InProgress", ""},
 	{"cc", HARMLESS, "..", "Complete", ""},
 	{"so", PLAIN, ".R", "InProgress", ""},
-	{"sc", PLAIN, "RR", "InProgress", "node n1"},
+	{"sc", PLAIN, ".R", "InProgress", "node n1"},
+	/* one node at a time: first those with pods that are cut off, then those with other trouble */
+	{"aicc", PLAIN, "..R.", "InProgress", "node n2"},
+	{"aicc aiIc", PLAIN, "....", "InProgress", "node n2"},
+	{"aicc aioc", PLAIN, "...R", "Stopped", "node n2"},
+	{"aicc aioo", PLAIN, ".R..", "Stopped", "node n2"},
+	{"aac aao", PLAIN, "R..", "Stopped", "node n2"},
+	{"aac aao Sao", PLAIN, "...", "Stopped", "node n2"},
+	/* nodes that are down or silent hold up no other node */
+	{"uuc", PLAIN, "RRR", "InProgress", "node n2"},
+	{"aac aao Mao", PLAIN, ".R.", "Stopped", "node n2"},
+	{"aac aao Lao", PLAIN, ".R.", "Stopped", "node n2"},
+	{"aac aao Uao", PLAIN, ".R.", "Stopped", "node n2"},
 	/* the node does not report on its return */
+	{"aco aMo", PLAIN, "R..", "Stopped", "is undone"},
 	{"aco aUo", PLAIN, "R..", "Stopped", "is undone"},
 	{"aco aLo", PLAIN, "R..", "Stopped", "is undone"},
 	{"Io", STORED_TRIAL, "..", "InProgress", "is returning"},
@@ -130,6 +146,8 @@ static void add_node(struct world *w, const char *name, char letter, enum twist 
 	(void)world_event(w, SOURCE_NODES, KUBE_ADDED, node);
 	(void)world_event(w, SOURCE_OBJECTS, KUBE_ADDED, object);
 	world_row(w, name)->since_ms = NOW - (n->is_overdue ? 2 * DEADLINE : 1);
+	if (n->is_silent)
+		world_row(w, name)->unanswered_ms = 0;
 }
 
 static json_t *stored_trial(enum twist twist)
