@@ -20,7 +20,7 @@ GOOD = {"name": "lan", "subnet": LAN_SUBNETS[0], "range": "192.0.2.200-239", "ga
 GOOD |= {"routes": [{"destination": "198.51.100.0/24"}]}
 MISTYPED = GOOD | {"gateway": SILENT}
 FAST = "--watch-interval", "1"
-UNDONE = "No part of the change is in force, not even its filters"
+UNDONE = "The change is undone"
 SECONDS = 90
 
 
@@ -90,7 +90,7 @@ def test_router_dies_with_the_change(real_node, played, world):
     world.peer.ip(f"address delete {ROUTER[0]}/24 dev {LAN}")
     played.configure(GOOD | {"mtu": 1400})
     wait_rollout(played, "Complete", 2)
-    assert generation_of(real_node) - before <= 3, "the change, the return, and the change"
+    assert generation_of(real_node) - before == 1
 
 
 @pytest.mark.second_tier("operator")

@@ -9,14 +9,14 @@ import pytest
 import releases
 from operator_netclaim import CONFIGS, NODES, condition_of
 from other_crds import replaced, with_plain_pools
-from played_nodes import gateway_of, run_test_of_chart
+from played_nodes import REFUSED, condition, gateway_of, run_test_of_chart
 from procs import wait_for
 
 ONE_VERSION = True
 ROUTER, SILENT = "192.168.1.1", "192.168.1.254"
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-239", "gateway": ROUTER}
 MISTYPED = LAN | {"gateway": SILENT, "ingress": []}
-UNDONE = "No part of the change is in force, not even its filters"
+UNDONE = "The change is undone"
 
 
 def roll_out(played, *options):
@@ -36,6 +36,11 @@ def having(played, text):
     return {each["metadata"]["name"] for each in found if text in json.dumps(each["spec"])}
 
 
+def generations(played):
+    found = (each["metadata"] for each in played.cluster.items(NODES))
+    return {each["name"]: each["generation"] for each in found}
+
+
 def record_gateways(played):
     """For each node, the gateways that it runs from now on, without repetitions."""
     history = {name: [ROUTER] for name in played}
@@ -51,9 +56,9 @@ def record_gateways(played):
     return history
 
 
-def wait_undone(played):
+def wait_undone(played, names="abc"):
     message = condition_of(played.wait_status("Stopped", UNDONE), "RolledOut")["message"]
-    played.wait(lambda: all(gateway_of(m.spec, "lan") == ROUTER for m in played.values()))
+    played.wait(lambda: all(gateway_of(played[name].spec, "lan") == ROUTER for name in names))
     return message
 
 
@@ -70,7 +75,8 @@ def test_change_is_undone_until_it_is_accepted(played, rundir):
     message = wait_undone(played)
     assert "node b" in message and f"network lan: the gateway {SILENT} is silent" in message
     assert history == {"a": [ROUTER, SILENT, ROUTER], "b": [ROUTER, SILENT, ROUTER], "c": [ROUTER]}
-    assert not having(played, "ingress")
+    assert "may be stricter: ingress of network lan" in message
+    played.wait(lambda: having(played, "ingress") == {*"abc"})
     result = run_test_of_chart(played, rundir)
     assert result.returncode == 1 and message in result.stdout
 
@@ -78,15 +84,13 @@ def test_change_is_undone_until_it_is_accepted(played, rundir):
     played.wait_status("Complete", '"generation": 2, "specJSON"')
     assert having(played, SILENT) == {*"abc"}
 
-    # The pods are cut off already, so they do not stop the next change.
-    played.wait(lambda: json.dumps(played.cluster.items(NODES)).count('cut-off-before": "2"') == 2)
+    # The pods are still cut off, and the next change leaves their next hops alone.
     played.configure(MISTYPED | {"mtu": 1400})
     played.wait_status("Complete", '"generation": 3, "specJSON"')
 
     # The router is renumbered. The annotation is still there, and accepts no other mistake.
     for machine in played.values():
         machine.routers = (SILENT,)
-    played.wait(lambda: "cut-off-before" not in json.dumps(played.cluster.items(NODES)))
     played.configure(LAN)
     played.wait_status("Stopped", UNDONE)
 
@@ -98,28 +102,97 @@ def test_acceptance_does_not_cover_the_same_mistake_later(played):
     played.wait_status("Complete", '"generation": 2, "specJSON"')
     played.configure(LAN)
     played.wait_status("Complete", '"generation": 3, "specJSON"')
-    played.wait(lambda: "cut-off-before" not in json.dumps(played.cluster.items(NODES)))
     played.configure(MISTYPED)
     wait_undone(played)
 
 
-def test_outage_that_the_return_does_not_cure(played):
-    """The nodes notice the dead router only when they inspect their pods for the change."""
+def test_outage_during_a_change_of_other_fields(played):
     roll_out(played)
-    history = record_gateways(played)
-    for name in "bc":
-        machine, answer = played[name], played[name].answer
-
-        def answer_and_notice(config, machine=machine, answer=answer):
-            if SILENT in json.dumps(config["spec"]):
-                machine.routers = ()
-            return answer(config)
-
-        machine.answer = answer_and_notice
-    played.configure(MISTYPED)
+    for machine in played.values():
+        machine.routers = ()
+    played.wait(lambda: "PodsCutOff" in json.dumps(played.cluster.items(NODES)))
+    before = generations(played)
+    played.configure(LAN | {"mtu": 1400, "ingress": []})
     played.wait_status("Complete", '"generation": 2, "specJSON"')
-    once_back = [ROUTER, SILENT, ROUTER, SILENT]
-    assert history == {"a": [ROUTER, SILENT], "b": once_back, "c": once_back}
+    assert generations(played) == {name: number + 1 for name, number in before.items()}
+
+
+def test_pods_that_end_or_stay_cut_off_do_not_clear_the_change(played):
+    """The old router dies while the node returns to it."""
+    roll_out(played)
+    played.configure(MISTYPED)
+    played.wait(lambda: gateway_of(played["b"].spec, "lan") == SILENT)
+    played["b"].routers = ()
+    played["b"].pods.pop()
+    wait_undone(played)
+    assert played.operator.status("all")["lastGood"]["generation"] == 1
+
+
+def test_undo_reaches_one_node_at_a_time(played):
+    """Only the last node has pods, and one node is off."""
+    for name in "abcde":
+        played.join(name).routers = (ROUTER,)
+    played.configure(LAN)
+    played.operator.start("operatord", "--max-unavailable", 1)
+    played.start_pods("e", "lan")
+    played.wait_status("Complete", '"applied": 5')
+    played["e"].is_reachable = False  # it answers last
+    played.power_off("a")
+    played.configure(MISTYPED)
+    played.wait(lambda: having(played, SILENT) == {*"abcde"})
+    played["e"].is_reachable = True
+    played.step()
+
+    waiting = {*"bcde"}
+    while waiting:
+        wait_for(lambda: having(played, SILENT) < waiting, 20, "the next node")
+        returned = waiting - having(played, SILENT)
+        assert len(returned) == 1 and "e" not in waiting - returned
+        waiting -= returned
+        played.step()
+    wait_undone(played, "bcde")
+
+
+def test_filter_stays_on_nodes_that_are_set_back_for_another_cause(played):
+    roll_out(played)
+    played.configure(LAN | {"antiSpoofing": True}, REFUSED)
+    played.wait_status("Stopped", "node a refuses", "antiSpoofing of network lan")
+    played.power_off("a")
+    played.join("new")
+    played.wait(lambda: not having(played, "refused") and played["new"].offered())
+    assert having(played, "antiSpoofing") == {"a", "new"}
+
+
+def test_invalid_filter_does_not_remove_the_one_that_an_undo_has_kept(played):
+    roll_out(played)
+    played.configure(MISTYPED)
+    wait_undone(played)
+    played.wait(lambda: having(played, "ingress") == {*"abc"})
+    invalid = [{"from": [{"ipBlock": {"cidr": "10.0.0.0/8", "except": ["192.0.2.0/24"]}}]}]
+    played.configure(LAN | {"ingress": invalid, "range": "192.168.1.200-229"})
+    played.wait_status("has a mistake", "is not set back: ingress of network lan")
+    new = played.join("new")
+    played.wait(new.offered)
+    assert having(played, "ingress") == {*"abc"}
+
+
+def test_undo_goes_on_when_a_node_refuses_the_kept_filter(played):
+    """It does not bring that filter to a node that the change has not reached."""
+    roll_out(played)
+    answer = played["b"].answer
+
+    def refuse_the_return(config):
+        status, text = answer(config), json.dumps(config["spec"])
+        if "ingress" in text and SILENT not in text:
+            status["conditions"][0] = condition("Accepted", "Invalid")
+        return status
+
+    played["b"].answer = refuse_the_return
+    played.configure(MISTYPED)
+    wait_undone(played)
+    new = played.join("new")
+    played.wait(new.offered)
+    assert having(played, "ingress") == {"a", "b", "new"}
 
 
 def test_all_nodes_get_the_change_at_once(played):

@@ -117,7 +117,7 @@ def test_mistyped_gateway_does_not_cut_off_all_pods(cluster, upgrade, client):
     mistyped = LAN | {"gateway": "192.168.1.254"}
     upgrade(mistyped)
     printed = cluster.shell(f"! {HELM_TEST}")
-    assert "No part of the change is in force, not even its filters" in printed
+    assert "The change is undone" in printed
     assert "network lan" in printed and "192.168.1.254" in printed
     assert all(reached())
     [node] = re.findall(r"running pods on node (\S+) are cut off", printed)
