@@ -66,7 +66,7 @@ The rollout continues when that node runs the configuration, when its labels sel
 ClusterConfig's annotation _netclaim-retry_ gets a new value. Nodes with such problems are the first to get the next change.
 
 _status.lastGood_ has the last spec that all Ready nodes have run, if it has at most 512 KiB. While a rollout is stopped, these nodes get that spec,
-with their present part of the addresses:
+as *Setting nodes back* describes:
 
 - A new node.
 - A node that has refused the change or lost a network by it, once it is not Ready or has rebooted. Until then it keeps the change, so that it can
@@ -93,17 +93,25 @@ never sent a report, operatord waits for it no longer than *--silence*.
 ## A change that cuts pods off
 
 A node reports a change as applied only after it has updated and inspected its running pods. Until then its condition _Applied_ may have the reason
-_InspectingPods_. If pods had reached their router before the change and no longer do, the reason is _PodsCutOff_, and the message names the network
-and the cause. That is also the reason while a running pod has an address from a range that is now the network's gateway.
-A packet filter does not count, and neither does a pod that was cut off before, or a router that never answered.
+_InspectingPods_. The reason is _PodsCutOff_, and the message names the network and the cause, in two cases:
+
+- A next hop in the network's own configuration has replaced another one and is silent, while the replaced one answers.
+- A running pod has an address from a range that is now the network's gateway.
+
+A gateway that a claim has chosen does not count, and neither does the outage of an unchanged router.
 Pods are not inspected for a change if their network has _watch: false_, or statd has *--watch-interval=0*.
 
-operatord then pauses the rollout, and gives that node the last good spec at once:
+operatord blames the change only if it gives that network other next hops or another link on that node than the last good spec does. These fields count:
 
-- If fewer pods are cut off then, the change was the cause. All nodes get the last good spec, so no part of the change is in force, not even a
-  packet filter. _RolledOut_ has the reason _Stopped_. The same happens if the node is not Ready, or does not report within *--deadline*.
-- If as many pods are still cut off, the cause is an outage. operatord notes their number in the NodeConfig's annotation _netclaim-cut-off-before_,
-  and the rollout goes on. Each further node is judged by its own pods.
+- _gateway_, _gateways_, _routes_, the subnets, and the source of the addresses, also in an address pool that the network names.
+  For a pool or network without addresses, all entries of _addressPools_ count.
+- _routerAdvertisements_, _advertisedRoutes_, and the parameters for routing and addressing.
+- _parent_, _vlan_, _type_, _mode_ and _hostAccess_. In the long form these are the pool's _filter_ and its entries of the manager macvlan.
+
+A report about any other network stops nothing. So a change of _mtu_, of a range or of a packet filter is never undone for pods that are cut off.
+
+If the change is blamed, all nodes are set back to the last good spec, whatever happens to the pods afterwards. _RolledOut_ has the reason _InProgress_ while the
+reporting node returns, and then _Stopped_.
 
 The message of the stopped rollout has an ID, which is a hash of the last good spec, its generation, and the present spec. If the ClusterConfig's annotation
 _netclaim-accept-change_ has this ID, the change goes to all nodes although it cuts pods off. The annotation has no effect on another change,
@@ -112,7 +120,33 @@ The chart sets it from the value _acceptChange_. A new value of _netclaim-retry_
 
 Without a last good spec, the rollout stops and the node keeps the change. That is so during the first rollout, and after a restart of operatord if
 the CRD is older than release 0.7.0. An operatord before 0.7.0 also only stops, after *--deadline*. A node before 0.7.0 does not inspect its pods
-for a change. A NodeConfig that was made by hand has no rollout: it has the reason _PodsCutOff_ and the condition _Stalled_ until the pods recover.
+for a change. A node of release 0.7.0 also reports an outage during a change of the next hops; use _netclaim-retry_ then.
+A NodeConfig that was made by hand has no rollout: it has the reason _PodsCutOff_ and the condition _Stalled_ until the pods recover.
+
+## Setting nodes back
+
+A node that is set back, for whatever cause, gets the last good spec with its present part of the addresses. It does not get a looser
+_ingress_, _egress_, _antiSpoofing_, _macSpoofCheck_ or _limits_ than the present spec has for that node. The same holds for _ingress_ and _egress_ in _parameters_.
+Networks and pools are matched by name, and each of these fields is decided by itself:
+
+[[ *The present spec*
+:[ *The node gets*
+|  lacks the field or the network, or turns the field off
+:  the last good value
+|  only adds rules, or entries of _limits_ for namespaces that were refused
+:  the last good value
+|  has any other value
+:  the present value
+
+The message of _RolledOut_ lists the present values that are kept. Kept _limits_ lose the names of address pools that only the present spec has.
+They can refuse new pods, for example if they allow only the new _vlan_. A network that only the present spec has is removed, and its running pods keep their rules.
+
+If a present value is invalid, or does not fit the last good spec, the message names it. A node that runs a later spec than the last good one is then not set back.
+A new node gets the last good value of that field. A node that refuses a valid value still gets it, so correct the values for that node.
+
+Nodes are set back *--max-unavailable* at a time: first those whose pods are cut off, then those with other problems, then the others that have the change.
+After a change that cuts pods off, the nodes that it has not reached get the kept values last, unless a node fails with these values.
+operatord waits for each node's report until *--deadline*, or for a minute if the node does not answer at all. A node that is not Ready is set back at once.
 
 # ADDRESSES
 
@@ -386,7 +420,7 @@ refusal.
 	How many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage. The
 	default is _10%_.
 
-	A percentage is of the ClusterConfig's nodes, and is rounded up.
+	A percentage is of the ClusterConfig's nodes, and is rounded up. The limit also applies when nodes are set back.
 
 *--deadline*=_SECONDS_
 	How long a node may take to run a changed configuration before the others have to wait. The range is 1

@@ -144,7 +144,7 @@ spec:
                       cause.
                     type: integer
                   undone:
-                    description: True if all nodes get the last good spec because of these pods.
+                    description: True once that node has returned to the last good spec, or does not report.
                     type: boolean
               podsLeftByMultus:
                 description: The pods of the cluster that have Multus's annotation but no claim for it, so that
