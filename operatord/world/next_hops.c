@@ -11,16 +11,16 @@
 #include "common/record/json_member.h"
 
 static const char *const network_fields[] = {"type", "parent", "vlan", "mode", "hostAccess",
-	"filter", "gateway", "gateways", "routerAdvertisements", "advertisedRoutes", nullptr};
+	"filter", "gateway", "gateways", "routerAdvertisements", "advertisedRoutes", NULL};
 static const char *const parameter_fields[] = {
-	"routes", "rules", "neighbors", "vlan", "ipv4Addr", "ipv6Addr", nullptr};
+	"routes", "rules", "neighbors", "vlan", "ipv4Addr", "ipv6Addr", NULL};
 static const char *const interface_fields[] = {"type", "ipvlan", "vrf", "addressing",
-	"addresses", "dhcp", "defaultRoute", "sourceRouting", "sourceRoutingOnly", nullptr};
-static const char *const vf_fields[] = {"vlan", "vlanProto", nullptr};
-static const char *const address_pool_fields[] = {"routes", "dhcp", "ipam", nullptr};
-static const char *const range_fields[] = {"subnet", "gateway", nullptr};
+	"addresses", "dhcp", "defaultRoute", "sourceRouting", "sourceRoutingOnly", NULL};
+static const char *const vf_fields[] = {"vlan", "vlanProto", NULL};
+static const char *const address_pool_fields[] = {"routes", "dhcp", "ipam", NULL};
+static const char *const range_fields[] = {"subnet", "gateway", NULL};
 static const char *const iface_fields[] = {
-	"parentIfName", "vlan", "type", "mode", "hostAccess", nullptr};
+	"parentIfName", "vlan", "type", "mode", "hostAccess", NULL};
 
 static json_t *pick_fields(const json_t *from, const char *const *names)
 {
@@ -51,7 +51,7 @@ static void add_named_address_pool(json_t *set, const json_t *spec, const char *
 {
 	const json_t *given = json_find_by(json_object_get(spec, "addressPools"), "name", name);
 	const json_t *network = json_find_by(json_object_get(spec, "networks"), "name", name);
-	json_auto_t *of_network = network && !given ? network_address_pool(network) : nullptr;
+	json_auto_t *of_network = network && !given ? network_address_pool(network) : NULL;
 
 	add_address_pool(set, given ? given : of_network);
 }
@@ -60,7 +60,7 @@ static void add_named_address_pool(json_t *set, const json_t *spec, const char *
 static json_t *address_settings(const json_t *spec, const json_t *entry, bool is_network)
 {
 	const char *name = text_at(json_at(entry, "parameters", "interface"), "addressPool");
-	json_auto_t *own = is_network ? network_address_pool(entry) : nullptr;
+	json_auto_t *own = is_network ? network_address_pool(entry) : NULL;
 	json_t *set = json_object();
 
 	if (!*name)

@@ -82,7 +82,7 @@ static const json_t *protection_value(const struct protection *p, const json_t *
 	const json_t *value = p->is_parameter ? json_at(entry, "parameters", p->name)
 					      : json_object_get(entry, p->name);
 
-	return json_is_null(value) ? nullptr : value;
+	return json_is_null(value) ? NULL : value;
 }
 
 static json_t *shallow_copy(const json_t *value)
@@ -107,7 +107,7 @@ static const json_t *find_named(const json_t *spec, const char *list, const char
 static bool has_address_pool(const json_t *spec, const char *name)
 {
 	const json_t *network = find_named(spec, "networks", name);
-	json_auto_t *of_network = network ? network_address_pool(network) : nullptr;
+	json_auto_t *of_network = network ? network_address_pool(network) : NULL;
 
 	return of_network || find_named(spec, "addressPools", name);
 }
@@ -151,7 +151,7 @@ static void keep_protection(struct merge *m, const struct form *form, size_t at,
 {
 	const json_t *entries = json_object_get(m->spec, form->list);
 	const json_t *entry = json_array_get(entries, at);
-	json_auto_t *candidate = nullptr;
+	json_auto_t *candidate = NULL;
 	bool is_kept;
 
 	if (!value || p->is_as_strict(protection_value(p, entry), value))

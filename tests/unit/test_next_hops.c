@@ -54,11 +54,11 @@ static const struct change {
 static json_t *next_hops_of_text(const char *text)
 {
 	cleanup_free char *copy = xstrdup(text);
-	json_auto_t *spec = nullptr;
+	json_auto_t *spec = NULL;
 
 	for (char *quote = copy; (quote = strchr(quote, '\''));)
 		*quote = '"';
-	spec = json_loads(copy, 0, nullptr);
+	spec = json_loads(copy, 0, NULL);
 	ck_assert_msg(spec, "%s", copy);
 	return next_hops_of_spec(spec);
 }

@@ -91,7 +91,7 @@ static json_t *parse(const char *text)
 
 	for (char *quote = copy; (quote = strchr(quote, '\''));)
 		*quote = '"';
-	value = json_loads(copy, 0, nullptr);
+	value = json_loads(copy, 0, NULL);
 	ck_assert_msg(value, "%s", copy);
 	return value;
 }
@@ -103,10 +103,10 @@ static char *check_as_a_node(const json_t *spec)
 	struct node_config config;
 	struct err err;
 
-	if (config_decode(object, nullptr, nullptr, &config, &err) < 0)
+	if (config_decode(object, NULL, NULL, &config, &err) < 0)
 		return xstrdup(err.message);
 	config_fini(&config);
-	return nullptr;
+	return NULL;
 }
 
 static void assert_names(const struct strlist *names, const char *expected)
@@ -137,7 +137,7 @@ START_TEST(test_undo)
 
 	(void)node_spec_variant(&fallback, &of_other_node);
 	v = node_spec_variant(&fallback, &labels);
-	ck_assert_pstr_eq(mistake, nullptr);
+	ck_assert_pstr_eq(mistake, NULL);
 	ck_assert_str_eq(v->text, expected);
 	assert_names(&v->protections.kept, u->kept);
 	assert_names(&v->protections.unkept, u->unkept);
