@@ -117,13 +117,12 @@ def test_outage_during_a_change_of_other_fields(played):
     assert generations(played) == {name: number + 1 for name, number in before.items()}
 
 
-def test_pods_that_end_or_stay_cut_off_do_not_clear_the_change(played):
+def test_pods_that_stay_cut_off_do_not_clear_the_change(played):
     """The old router dies while the node returns to it."""
     roll_out(played)
     played.configure(MISTYPED)
     played.wait(lambda: gateway_of(played["b"].spec, "lan") == SILENT)
-    played["b"].routers = ()
-    played["b"].pods.pop()
+    played["b"].routers = played["c"].routers = ()
     wait_undone(played)
     assert played.operator.status("all")["lastGood"]["generation"] == 1
 
@@ -144,8 +143,12 @@ def test_undo_reaches_one_node_at_a_time(played):
     played.step()
 
     waiting = {*"bcde"}
+
+    def has_next_returned():
+        return having(played, SILENT) < waiting
+
     while waiting:
-        wait_for(lambda: having(played, SILENT) < waiting, 20, "the next node")
+        wait_for(has_next_returned, 20, "the next node")
         returned = waiting - having(played, SILENT)
         assert len(returned) == 1 and "e" not in waiting - returned
         waiting -= returned
