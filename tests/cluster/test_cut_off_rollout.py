@@ -217,13 +217,14 @@ def test_operator_is_replaced_before_each_report(played):
         config = played.cluster.get(f"{NODES}/{name}")
         return gateway_of(config["spec"], "lan") != history[name][-1]
 
-    for number, name in enumerate("abb"):
-        wait_for(lambda name=name: is_due(name), 30, f"the next spec of {name}")
+    for number, names in enumerate(["a", "bc", "bc"]):
+        wait_for(lambda names=names: any(map(is_due, names)), 30, f"the next spec of {names}")
         operator.stop()
         played.step()
         operator = played.operator.start(f"operatord-{number}", "--max-unavailable", 1)
     wait_undone(played)
-    assert history["b"] == [ROUTER, SILENT, ROUTER] and history["c"] == [ROUTER]
+    # A new operator may take the nodes in another order.
+    assert sorted([history["b"], history["c"]]) == [[ROUTER], [ROUTER, SILENT, ROUTER]]
 
 
 @pytest.mark.second_tier("operator")
