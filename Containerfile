@@ -24,5 +24,5 @@ WORKDIR /
 CMD ["statctl", "status"]
 LABEL org.opencontainers.image.title="netclaim" \
       org.opencontainers.image.description="Network devices for Kubernetes pods, by claim" \
-      org.opencontainers.image.version="0.7.0" \
+      org.opencontainers.image.version="0.8.0" \
       org.opencontainers.image.licenses="Apache-2.0"

@@ -57,7 +57,7 @@ spec:
           type: spc_t # other types may not use the sockets of the kubelet and of the container runtime
       containers:
         - name: statd
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - statd
@@ -127,7 +127,7 @@ spec:
               mountPath: /var/run/secrets/kubernetes.io/serviceaccount
               readOnly: true
         - name: draplugind
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - draplugind
@@ -164,7 +164,7 @@ spec:
             - name: devinfo
               mountPath: /var/run/k8s.cni.cncf.io/devinfo/dp
         - name: nrihookd
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - nrihookd
@@ -206,7 +206,7 @@ spec:
               mountPropagation: HostToContainer # namespaces of pods are mounted here after the start
               readOnly: true
         - name: netnsd
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - netnsd
@@ -245,7 +245,7 @@ spec:
             - name: proc-sys-net # the container's own is read-only
               mountPath: /host/proc/sys/net
         - name: dmgr-dummy
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-dummy
@@ -278,7 +278,7 @@ spec:
               mountPath: /run/netclaim
               readOnly: true
         - name: dmgr-sriov
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-sriov
@@ -321,7 +321,7 @@ spec:
             - name: sys-devices
               mountPath: /host/sys/devices
         - name: dmgr-rxqueue
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-rxqueue
@@ -362,7 +362,7 @@ spec:
               mountPath: /host/sys/devices
               readOnly: true
         - name: dmgr-macvlan
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - dmgr-macvlan

@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: ipam-cni
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - ipam-cni

@@ -12,7 +12,7 @@ spec:
     spec:
       containers:
         - name: ipam-dhcp
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - ipam-dhcp
@@ -38,7 +38,7 @@ spec:
               mountPath: /run/netclaim
               readOnly: true
         - name: netnsd-dhcp
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - netnsd

@@ -118,7 +118,7 @@ A metric whose text begins with "Whether" is 1 or 0.
 	Looks of the watch at an attached device.
 
 *netclaim_watch_probes_total* (counter)
-	ARP requests and neighbor solicitations that these looks have sent.
+	Packets of ARP and neighbor discovery that netclaim has sent to check running pods.
 
 *netclaim_device_faults*{fault} (gauge)
 	Devices with this fault.

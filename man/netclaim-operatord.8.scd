@@ -99,6 +99,7 @@ _InspectingPods_. The reason is _PodsCutOff_, and the message names the network 
 - A running pod has an address from a range that is now the network's gateway.
 
 A gateway that a claim has chosen does not count, and neither does the outage of an unchanged router.
+If the network's pods end before the verdict, the node waits up to a minute for a new one. A node without pods of the network cannot notice the mistake.
 Pods are not inspected for a change if their network has _watch: false_, or statd has *--watch-interval=0*.
 
 operatord blames the change only if it gives that network other next hops or another link on that node than the last good spec does. These fields count:

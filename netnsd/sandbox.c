@@ -12,7 +12,7 @@
 
 #include "common/base/util.h"
 
-/* CAP_NET_RAW is for netns.ask and netns.askNode, and optional. */
+/* CAP_NET_RAW is for netns.ask and netns.node.ask, and optional. */
 static const int caps[] = {CAP_SYS_ADMIN, CAP_NET_ADMIN, CAP_NET_RAW};
 
 static const struct file_rule files[] = {

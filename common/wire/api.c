@@ -107,7 +107,7 @@ static const struct api_method_info methods[API_METHOD_MAX] = {
 		"compares sysctls and nftables of the received network namespace, and evaluates its rules for a connection"},
 	[API_NETNS_ASK] = {"netns.ask", "statd", "netnsd", &rec_netns_ask, &rec_netns_answers, 1500, 1, 0, true,
 		"sends packets of ARP and neighbor discovery from a link in the received network namespace, and returns the answers"},
-	[API_NETNS_ASK_NODE] = {"netns.askNode", "statd", "netnsd", &rec_netns_ask, &rec_netns_answers, 1500, 0, 0, true,
+	[API_NETNS_ASK_NODE] = {"netns.node.ask", "statd", "netnsd", &rec_netns_ask, &rec_netns_answers, 1500, 0, 0, true,
 		"the same from a link of the node"},
 	[API_NETNS_LOOK] = {"netns.look", "statd", "netnsd", &rec_netns_look, &rec_look_findings, 1500, 1, 0, true,
 		"reads a link, its next hops and netclaim's tables in the received network namespace"},

@@ -178,7 +178,7 @@ RECORD(rec_netns_findings, struct netns_findings, "namespace findings", NULL,
 		check_ip_address,
 		"of a socket that listens elsewhere; unset: it is bound to another link"));
 
-/* --- netns.ask and netns.askNode ---------------------------------------------------------- */
+/* --- netns.ask and netns.node.ask ---------------------------------------------------------- */
 
 static int check_host_address(const char *text, struct err *err)
 {

@@ -96,7 +96,7 @@ struct netns_findings {
 	char *listener_address;
 };
 
-/* --- netns.ask and netns.askNode ---------------------------------------------------------- */
+/* --- netns.ask and netns.node.ask ---------------------------------------------------------- */
 
 enum probe_kind {
 	PROBE_ADDRESS, /* whether a host has the address; it is sent from no address of the claim */

@@ -362,6 +362,12 @@ spec:
                             description: Set if it has never answered, and has taken the place of this address,
                               which had.
                             type: string
+                          router:
+                            description: It is the last router of its subnet that has answered pods of the network.
+                            type: boolean
+                          mistake:
+                            description: It is silent, although the address that it replaces still answers.
+                            type: boolean
                     failures:
                       type: array
                       x-kubernetes-list-type: atomic

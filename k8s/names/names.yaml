@@ -332,7 +332,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operatord
-          image: localhost/netclaim:0.7.0
+          image: localhost/netclaim:0.8.0
           imagePullPolicy: IfNotPresent
           command:
             - operatord

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The work of netns.ask and netns.askNode: a link sends each of the request's packets once, and listens for the answers.
+ * The work of netns.ask and netns.node.ask: a link sends each of the request's packets once, and listens for the answers.
  *
  * Packet sockets leave the neighbor table alone. They need CAP_NET_RAW and an Ethernet link; ask_kernel.h does what is possible
  * without them. Each source address is read from the link, so a caller cannot have a link pose as another host.

@@ -40,8 +40,11 @@ def options(release):
 
 
 def methods(release):
+    """Without those that statd calls, because the daemons of a node are of one release."""
     facts = {}
     for name, method in json.loads(release.statctl("-o", "json", "--methods")).items():
+        if method["from"] == "statd":
+            continue
         facts[name] = {key: method[key] for key in ("to", "requestFds", "resultFds")}
         for part in ("params", "result"):
             facts |= {f"{name} {part}.{field}": True for field in method[part] or {}}

@@ -23,6 +23,7 @@ COMMITS = {
     "0.4.0": "4149559",
     "0.5.0": "08e3f145",
     "0.6.0": "7bf955a3",
+    "0.7.0": "4ac3e239",
 }
 LAST = [*COMMITS][-1]  # benchmarks compare with it, and tests/local updates it
 STAND_IN = "tests/bench/dmgr-standin"

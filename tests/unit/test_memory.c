@@ -30,7 +30,7 @@
 
 #define MAX_DUMMY_ROW   432  /* bytes: a name, its state and two attributes */
 #define MAX_VF_ROW      700  /* a state of 200 bytes and six attributes of 250 */
-#define MAX_ALLOC_ROW   1350 /* such a device, two UIDs, a sandbox's id, and what its interface is like */
+#define MAX_ALLOC_ROW   1370 /* such a device, two UIDs, a sandbox's id, and what its interface is like */
 #define MAX_VF_UNPACKED 640  /* a device of a message that was read */
 #define MAX_SAME_ROW    16   /* what telling the same again leaves behind */
 #define MAX_STATUS_DUE  1500 /* a claim whose status is not written yet, with such a device */
