@@ -420,7 +420,7 @@ static struct in_addr server_of(const struct lease_terms *terms)
 {
 	struct in_addr server;
 
-	return terms && inet_pton(AF_INET, terms->server, &server) == 1 ? server : (struct in_addr){};
+	return terms && inet_pton(AF_INET, terms->server, &server) == 1 ? server : (struct in_addr){0};
 }
 
 static void set_host_name(struct client_id *id, const char *name)

@@ -191,7 +191,7 @@ json_t *protections_keep(const json_t *older, const json_t *newer, spec_is_valid
 {
 	struct merge m = {.newer = newer, .ctx = ctx, .outcome = ret};
 
-	*ret = (struct protections){};
+	*ret = (struct protections){0};
 	keep_all_protections(&m, older);
 	if (ret->kept.n == 0 || is_valid(ctx, m.spec))
 		return m.spec;
@@ -206,5 +206,5 @@ void protections_fini(struct protections *p)
 {
 	strlist_fini(&p->kept);
 	strlist_fini(&p->unkept);
-	*p = (struct protections){};
+	*p = (struct protections){0};
 }

@@ -34,7 +34,7 @@ static unsigned earliest_slots(const struct budget *b, unsigned n)
 
 		for (unsigned k = 0; k < b->n_slots; k++)
 			n_earlier += b->free_ms[k] < b->free_ms[i] ||
-				     (b->free_ms[k] == b->free_ms[i] && k < i);
+				     (k < i && b->free_ms[k] == b->free_ms[i]);
 		slots |= (n_earlier < n ? 1u : 0) << i;
 	}
 	return slots;
@@ -57,7 +57,8 @@ uint64_t budget_reserve(struct budget *b, unsigned n, uint64_t now)
 		if (slots >> i & 1)
 			start_ms = MAX(start_ms, b->free_ms[i]);
 	occupy(b, slots,
-		start_ms + BUDGET_GRACE_MS + (uint64_t)howmany(n, b->n_slots) * WINDOW_MS);
+		start_ms + BUDGET_GRACE_MS +
+			(uint64_t)howmany(n, MAX(b->n_slots, 1)) * WINDOW_MS);
 	return start_ms;
 }
 

@@ -350,7 +350,7 @@ static struct budget *budget_of(const struct probe_order *order, uint64_t now)
 
 static bool is_starved(const struct probe_port *port, enum probe_urgency urgency, uint64_t now)
 {
-	return urgency >= URGENCY_POD && now >= port->served_ms[urgency] + STARVED_MS;
+	return spared_slots[urgency] > 0 && now >= port->served_ms[urgency] + STARVED_MS;
 }
 
 static unsigned count_usable_slots(

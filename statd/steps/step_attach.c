@@ -240,7 +240,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	const bool may_be_there =
 		a->was_there || attach_mode(&request) != ATTACH_ENTER || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
-	struct link_change removal = {};
+	struct link_change removal = {0};
 	int fds[2];
 
 	alloc.view = row->view;
@@ -383,7 +383,7 @@ void step_update(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool gets_address = a->stage != LINK_IN_USE && gets_leased_address(row);
 	struct device_attach request = attach_request(ATTACH_UPDATE);
-	struct device_probe probe = {};
+	struct device_probe probe = {0};
 	struct err err;
 
 	if (link_was_in_use(a)) {

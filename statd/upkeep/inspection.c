@@ -16,6 +16,7 @@
 #define LEAST_PAUSE_MS    500
 #define CHANGE_PAUSE_MS   100 /* a change may come in several steps */
 #define CHANGE_ATTEMPTS   3 /* after which a link that cannot be inspected holds up no rollout */
+#define ASK_ATTEMPTS      3 /* after which a round is judged without its answers */
 #define SUCCESSOR_WAIT_MS 60000
 #define SHARING_MS        1000 /* a repetition accepts another link's result of this age */
 #define PROBE_LASTS_MS    30000 /* for so long an address is not probed again before a question */
@@ -50,6 +51,7 @@ struct inspection {
 	struct inspection_order order; /* of a diagnosis; without done() there is none */
 	struct probe_order *questions;
 	struct probe_result answers;
+	unsigned n_failures; /* of the questions, in a row */
 	unsigned
 		restarts; /* so far; the answer to a reading from before the last one is ignored */
 	unsigned asked_at; /* restarts when the last reading was sent */
@@ -369,7 +371,8 @@ static void on_answers(void *ctx, struct probe_result *result)
 	probe_result_fini(&k->answers);
 	k->answers = *result;
 	k->asked_ms = now_ms();
-	if (result->has_failed && !k->order.done) {
+	k->n_failures = result->has_failed ? k->n_failures + 1 : 0;
+	if (result->has_failed && k->n_failures < ASK_ATTEMPTS && !k->order.done) {
 		schedule_round(k, k->urgency, LEAST_PAUSE_MS);
 		return;
 	}

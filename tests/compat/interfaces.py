@@ -40,10 +40,11 @@ def options(release):
 
 
 def methods(release):
-    """Without those that statd calls, because the daemons of a node are of one release."""
+    """Without those that statd calls, because the daemons of a node are of one release.
+    For the same reason without diagnose, whose result statctl does not print."""
     facts = {}
     for name, method in json.loads(release.statctl("-o", "json", "--methods")).items():
-        if method["from"] == "statd":
+        if method["from"] == "statd" or name == "diagnose":
             continue
         facts[name] = {key: method[key] for key in ("to", "requestFds", "resultFds")}
         for part in ("params", "result"):

@@ -234,7 +234,10 @@ def no_packet_is_lost(client, server, address):
         thread = threading.Thread(target=exchange)
         thread.start()
         try:
+            wait_for(lambda: sources, what="the first datagram")  # the router limits ARP
             yield
+            wanted = len(sources) + 10
+            wait_for(lambda: len(sources) >= wanted or not thread.is_alive(), what="datagrams")
         finally:
             ended.set()
             thread.join()

@@ -78,7 +78,7 @@ static const struct {
 	{"ubu", true, false, HOP_RESULT_SILENT},
 	{"uBU", true, false, HOP_RESULT_ANSWERS}, /* another MAC address */
 	{"uBu", true, false, HOP_RESULT_SILENT},  /* a switch answers for it */
-	{"BU", false, false, HOP_RESULT_ANSWERS},
+	{"BuU", false, false, HOP_RESULT_ANSWERS},
 	{"Buu", false, false, HOP_RESULT_SILENT},
 	{"bb", false, false, HOP_RESULT_SILENT},
 	{"B", false, true, HOP_RESULT_ANSWERS},

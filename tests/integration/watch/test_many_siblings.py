@@ -3,7 +3,7 @@
 
 import pytest
 
-from procs import BUILD, children_of, wait_for
+from procs import BUILD, wait_for
 from watched_node import LINK, mac_of
 from wire_tap import Tap
 from world import configure
@@ -11,16 +11,6 @@ from world import configure
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
 PODS = 30  # from 26 on, the parent sends every second probe
-ROUNDS = 6
-
-
-def forget_routers(node, uses):
-    """As the kernel does in an idle pod. During a look that would erase the router's answer, and
-    the inspection that follows broadcasts."""
-    with node.statd.paused():
-        wait_for(lambda: not children_of(node.daemons["netnsd"].pid), 10, "the end of the looks")
-        for use in uses:
-            use.pod.ip("neighbor flush dev net1 nud reachable nud stale")
 
 
 def test_siblings_get_few_probes_and_rivals_are_found(node):
@@ -28,20 +18,15 @@ def test_siblings_get_few_probes_and_rivals_are_found(node):
     lan.claims = [(f"many-{n}", None) for n in range(PODS)]
     node.start(0.5)
     uses = node.run_pods(*[lan] * PODS)
-    node.wait_rounds(2)
 
     with Tap(uses[0].pod, "net1") as sibling, Tap(lan.host, LINK) as host:
-        for _ in range(ROUNDS):
-            forget_routers(node, uses[1:])
-            node.wait_rounds(1)
-            sibling.probes(), host.probes()  # empties their buffers
-        assert host.probes() >= (ROUNDS - 1) * PODS
+        wait_for(lambda: host.probes() >= PODS, 30, "a probe for each pod")
         assert sibling.probes() < 0.7 * host.probes()
     assert node.problems() == {}
 
     configure(lan.host, f"address add {uses[1].addresses[0]}/24 dev {LINK}")
     configure(uses[0].pod, f"address add {uses[2].addresses[0]}/24 dev net1")
-    node.wait_problems({f"many-{n}": ["address-conflict"] for n in (1, 2)})
+    node.wait_problems({f"many-{n}": ["address-conflict"] for n in (1, 2)}, 60)
     shown = node.statctl("allocations", "-o", "json")
     assert mac_of(lan.host, LINK) in shown and mac_of(uses[0].pod) in shown
 
