@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The very netnsd, asked by a statd on python3-msgpack, in namespaces of the test's own."""
+import contextlib
 import os
 import pathlib
 import shutil
@@ -280,6 +281,44 @@ def start_tampered(procs, rundir, what):
 
 def write_a_sysctl(statd, pod):
     statd.sysctl(pod.fd, "lo", ("ipv4", "forwarding", "1"))
+
+
+JOBS_OF_CHILDREN = {
+    "netns.sysctl": {"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "forwarding", "value": "1"}]},
+    "netns.filter": {"name": "net1", "links": ["net1"]},
+    "netns.guard": {"ifName": "net1"},
+    "netns.answers": {},
+    "netns.verify": {"filter": "net1"},
+    "netns.drops": {"filter": "net1"},
+    "netns.inspect": {"kept": {"filter": "net1"}},
+    "netns.look": {"ifName": "net1"},
+    "netns.ask": {"ifName": "net1", "packets": [{"kind": "probe", "address": "10.0.0.1"}]},
+    "netns.count": {},
+}
+
+
+@pytest.mark.parametrize("method", JOBS_OF_CHILDREN)
+def test_child_reads_nothing_with_sys_admin(statd, procs, rundir, pod, method):
+    """Nor beside the descriptors of its parent, such as the connection to statd."""
+    reads = ("read", "recvmsg", "recvfrom")
+    process = procs.start(shutil.which("strace"), "-D", "-ff", "-qq", "-o", rundir / "strace",
+                          "-e", f"trace=capset,close_range,exit_group,{','.join(reads)}",
+                          procs.build / "netnsd", "--runtime-dir", rundir, name="netnsd",
+                          env={"ASAN_OPTIONS": "detect_leaks=0"})
+    statd.next_hello()
+    with contextlib.suppress(mprpc.Error):  # a table is missing, or the link is down
+        statd.manager.wait_peer().call(method, JOBS_OF_CHILDREN[method], [pod.fd])
+
+    def traces():
+        texts = (path.read_text() for path in rundir.glob("strace.*") if path.suffix != f".{process.pid}")
+        return [text.splitlines() for text in texts if "exit_group" in text]
+
+    wait_for(traces, what="the end of the child")
+    (calls,) = traces()
+    first_read = next(n for n, call in enumerate(calls) if call.startswith(reads))
+    drops = [call for call in calls[:first_read] if call.startswith("capset")]
+    assert drops and not any("SYS_ADMIN" in call or "NET_RAW" in call for call in drops), calls
+    assert any(call.startswith("close_range") for call in calls[:first_read]), calls
 
 
 def test_namespace_that_cannot_be_entered(statd, procs, rundir, pod):
