@@ -114,13 +114,6 @@ void client_resume(struct client *c, const struct client_id *id, const struct le
 	c->due_ms = end_of(c, c->lease.renew_s);
 }
 
-void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms)
-{
-	client_start(c, id, address, false, now_ms);
-	c->own_id = *id;
-	c->is_seeking = c->is_over = true;
-}
-
 void client_decline(struct client *c, uint64_t now_ms)
 {
 	c->is_over = true;
@@ -138,6 +131,20 @@ static bool lease_runs(const struct client *c, uint64_t now_ms)
 	const uint64_t end_ms = client_lease_end(c);
 
 	return !c->is_over && (end_ms ? now_ms < end_ms : c->is_in_use);
+}
+
+void client_seek(struct client *c, const struct client_id *id, struct in_addr address, uint64_t now_ms)
+{
+	/* The client asks again as soon as its lease ends, and may have a new one before statd calls. A second exchange could
+	 * choose another server, and so end that lease. */
+	if (c->state != CLIENT_BOUND || c->is_resumed || !lease_runs(c, now_ms) ||
+		memcmp(c->id.mac, id->mac, MAC_SIZE) != 0) {
+		client_start(c, id, address, false, now_ms);
+		c->is_over = true;
+	}
+	c->own_id = *id;
+	c->is_seeking = true;
+	c->is_in_use = false;
 }
 
 /* The caller has set the problem. */

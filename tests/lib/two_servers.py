@@ -11,7 +11,7 @@ import frames
 from dhcpd import Dhcpd
 from watched_node import LINK
 
-REQUEST = 3
+DISCOVER, REQUEST = 1, 3
 EVERYONE = "255.255.255.255"
 BOOTP = 42  # where the message begins in a frame
 OPTIONS = BOOTP + 240

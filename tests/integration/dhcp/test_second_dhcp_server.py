@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """netclaim restarts on a LAN with two DHCP servers, each with its own range."""
 
+import itertools
 import json
 from concurrent.futures import ThreadPoolExecutor
 
@@ -9,7 +10,7 @@ import pytest
 from clock import Clock
 from lan_node import addresses_of
 from procs import BUILD, wait_for
-from two_servers import REQUEST, DhcpTap, Message, late, second_server
+from two_servers import DISCOVER, REQUEST, DhcpTap, Message, late, second_server
 from watched_node import LINK, ROUTER, WatchedNode, mac_of
 
 pytestmark = pytest.mark.needs_root
@@ -110,3 +111,26 @@ def test_refusal_of_the_second_server_does_not_prevent_the_release(node, names_s
         wait_for(lambda: second.count("DHCPNAK"), 10, "the refusal")
     freed.result()
     wait_for(lambda: not lan.server.given(), 5, "the release")
+
+
+@with_clock
+@pytest.mark.slow
+def test_lease_that_has_ended_is_replaced_by_one_exchange(node, rundir, monkeypatch):
+    """A second one could choose the other server, while the pod gets the first one's address."""
+    lan, use, _ = start(node, f"--dhcp-option=58,{RENEWAL_SECONDS}", "--dhcp-option=59,60")
+    clock = Clock(rundir)
+    with monkeypatch.context() as patch:
+        for variable, value in clock.environment.items():
+            patch.setenv(variable, value)
+        node.restart("ipam-dhcp")
+    with DhcpTap(lan) as tap:
+        tap.socket.settimeout(20)
+        end = recorded(node)["leaseEnd"]
+        wait_for(lambda: recorded(node)["leaseEnd"] > end, 10, "the record of a renewal")
+        clock.let_pass(DAY)
+        while tap.next().type != DISCOVER:
+            pass
+        messages = itertools.takewhile(lambda m: m.own == "0.0.0.0", iter(tap.next, None))
+        until_renewal = [message.type for message in messages]
+    assert until_renewal == [REQUEST]
+    assert addresses_of(use.pod) == use.addresses and lan.works()
