@@ -1622,8 +1622,8 @@ for the watch. The inspection delays no pod. After the attach or a lost carrier,
 announces its IPv4 address once more. It can find these problems:
 
 _address-conflict_
-	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. While that lasts, netclaim sends
-	nothing from the address. The pod's own interface sends the probe, so this works in every subnet. There is no probe for a bond, or
+	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. While that lasts, netclaim's checks send
+	nothing from the address. The pod's own traffic still takes the address from that host. The pod's own interface sends the probe, so this works in every subnet. There is no probe for a bond, or
 	with _conflictDetection: false_.
 
 _router-silent_

@@ -164,7 +164,7 @@ struct link_findings {
 	struct strmap rivals;
 	char *unasked, *router_unasked;
 	struct rec_int node_ifindex;
-	char *other_subnet, *router, *router_mac;
+	char *other_subnet, *router;
 	struct rec_bool router_answers, router_answers_node;
 	struct next_hops next_hops;
 	struct rec_bool is_intercepted;

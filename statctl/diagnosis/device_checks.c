@@ -213,7 +213,13 @@ static void expect_address(const struct diagnosis *d, const struct ip_prefix *ad
 {
 	const bool is_for_mtu = ip_prefix_is_v6(address) && has_lost_ipv6_by_mtu(d);
 
-	if (!is_for_mtu && !strlist_has(&d->found.addresses, ip_prefix_text(address).s))
+	if (is_for_mtu || strlist_has(&d->found.addresses, ip_prefix_text(address).s))
+		return;
+	if (d->row->change && strlist_has(&d->row->change->paths, CHANGE_LEASE))
+		report_bad(d->report, "address", NULL,
+			"the pod has not got its leased address %s yet",
+			ip_prefix_text(address).s);
+	else
 		report_bad(d->report, "address",
 			"delete the pod, which then gets the address and its routes again",
 			"a process in the pod has removed the address %s",
@@ -361,6 +367,21 @@ static struct check *blame_router(const struct diagnosis *d)
 		is_dead ? "answers neither the pod nor the node" : "does not answer");
 }
 
+/* The link's router of the other IP family, if it has answered before and is silent now. */
+static const char *find_other_lost_router(const struct diagnosis *d)
+{
+	LIST_FOR_EACH (const struct next_hop, hop, &d->found.next_hops) {
+		const struct next_hop *known =
+			d->row->routers ? next_hop_find(&d->row->routers->hops, hop->address)
+					: NULL;
+
+		if (hop->is_router.v && hop->answers.set && !hop->answers.v && known &&
+			next_hop_must_answer(known))
+			return hop->address;
+	}
+	return NULL;
+}
+
 /* Without a router, only a peer that has answered lately shows that frames pass. */
 static void check_router(const struct diagnosis *d)
 {
@@ -386,6 +407,10 @@ static void check_router(const struct diagnosis *d)
 		report_unchecked(d->report, "router",
 			"%s has a static neighbor entry, so the pod does not ask it",
 			f->router);
+	else if (f->router_answers.v && !d->peer->address.bits && find_other_lost_router(d))
+		report_bad(d->report, "router", "check that router, and the network's gateways",
+			"the router %s has stopped answering, although %s answers",
+			find_other_lost_router(d), f->router);
 	else if (f->router_answers.v)
 		report_good(d->report, "router", "%s answers", f->router);
 	else

@@ -19,7 +19,7 @@ enum port_budget {
 };
 
 enum probe_urgency {
-	URGENCY_DIAGNOSIS, /* somebody waits */
+	URGENCY_DIAGNOSIS, /* a user waits for the result */
 	URGENCY_NETWORK,   /* the answer concerns all pods of a network */
 	URGENCY_POD,
 	URGENCY_ROUTINE,

@@ -465,7 +465,6 @@ static void add_answers_of_hops(const struct inspection *k, struct link_findings
 	if (!router)
 		return;
 	to->router_answers = router->answers;
-	to->router_mac = xstrdup_opt(router->mac);
 	to->router_answers_node = k->answers.answers_node;
 	if (!router->answers.set)
 		to->router_unasked = xstrdup(k->answers.why_unasked ? k->answers.why_unasked
@@ -606,8 +605,9 @@ static bool take_findings(struct goal *g, struct allocation *a, struct inspectio
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	has_changed |=
-		finding_set(g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
+	if (found->has_carrier.v || !found->is_up.v) /* a lost carrier ends no conflict */
+		has_changed |= finding_set(
+			g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
 	has_changed |= take_routers(k, &row, found);
 	if (has_changed)
 		allocation_changes_status(a, STATUS_DELAY_MS);

@@ -114,6 +114,7 @@ def test_withdrawn_address_goes_and_the_new_one_waits_for_its_record(node, unwri
         wait_for(lambda: "outdated" in kinds(node), 20, node.rows)
         node.wait_rounds(3)  # the watch misses the address
         assert not addresses_of(use.pod)
+        assert "delete the pod" not in node.run_statctl("diagnose", "default/lan-0").stdout
     wait_for(lambda: addresses_of(use.pod) == [new] and not kinds(node), 30, node.rows)
     wait_for(lambda: answers(lan.router, new), 10, "an answer from the new address")
 

@@ -24,7 +24,7 @@ def lan(node, request):
 
 def learn(lan, namespace, link, owner, last):
     """Gives the link the entries that an earlier talk with this host leaves. Linux does not touch
-    them until somebody uses them. If they have no answer then, it soon invalidates them."""
+    them until a pod uses them. If they have no answer then, it soon invalidates them."""
     tune_neighbors(
         namespace, link, gc_stale_time=HOUR, delay_first_probe_time=1, retrans_time_ms=200
     )

@@ -4,7 +4,7 @@
 import pytest
 
 from procs import wait_for
-from watched_node import HOUR, ROUTER, answers, mac_of
+from watched_node import HOUR, LINK, ROUTER, answers, mac_of
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
@@ -80,3 +80,24 @@ def test_dead_router_without_net_raw_is_reported_when_a_pod_uses_it(node):
     wait_for(has_problem, 60, "the report")
     lan.router.run("nft", "delete table netdev hung")
     node.wait_problems({}, 30)
+
+
+def test_diagnose_names_the_silent_router_of_the_other_family(node):
+    lan = node.add_lan("lan")
+    lan.use_ipv6()
+    node.start(HOUR)
+    node.run_pods(lan)
+    lan.router.ip(f"address delete {lan.address(ROUTER, 1)}/64 dev {LINK}")
+    done = node.run_statctl("diagnose", "default/lan-0")
+    assert done.returncode != 0 and f"{lan.address(ROUTER, 1)} has stopped" in done.stdout
+
+
+def test_lost_carrier_ends_no_conflict(node):
+    lan = node.add_lan("lan")
+    node.start(1)
+    (use,) = node.run_pods(lan)
+    lan.host.ip(f"address add {use.addresses[0]}/24 dev {LINK}")
+    node.wait_problems({"lan-0": ["address-conflict"]})
+    lan.set_carrier(False)
+    node.wait_problems({"lan-0": ["address-conflict", "no-carrier"]})
+    assert "address-conflict is over" not in node.statd.log
