@@ -99,7 +99,7 @@ PARTS = {
     ),
     "many-pods": Watched(
         "250 pods behind a router that limits ARP, with and without the watch",
-        [[suite("many-pods", suites.integration, directories=[SENDERS])]],
+        [[suite("many-pods", suites.many_pods, directories=[SENDERS])]],
     ),
     "vm-many-pods": Watched(
         "the same pods in the VM, with the kernel's default limit of neighbor entries",

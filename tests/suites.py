@@ -374,7 +374,9 @@ def pytest_results(suite, junit, status):
     return results
 
 
-def integration(suite, build, directories=DIRECTORIES, nodes=(), select=(), workers=WORKERS):
+def integration(
+    suite, build, directories=DIRECTORIES, nodes=(), select=(), workers=WORKERS, more=None
+):
     directory = directory_of(suite)
     junit = directory / "junit.xml"
     # -q: when it is verbose, pytest-xdist 3.1 may run tests in another thread than the first, which
@@ -388,9 +390,14 @@ def integration(suite, build, directories=DIRECTORIES, nodes=(), select=(), work
         pytest_command(junit, "-q", *select, *tests),
         directory / "output.log",
         PYTEST_SECONDS,
-        {"NETCLAIM_BUILD": str(build)},
+        {"NETCLAIM_BUILD": str(build)} | (more or {}),
     )
     return pytest_results(suite, junit, status)
+
+
+def many_pods(suite, build, directories, nodes=()):
+    """The first inspections of 250 pods alone take seven minutes of their parent's budget."""
+    return integration(suite, build, directories, nodes, more={"NETCLAIM_TEST_SECONDS": "1500"})
 
 
 def write_vm_script(path, build, selection, defaults, pytest):

@@ -97,7 +97,8 @@ class Site:
             is_due = any(row.get("InspectionDue") for row in self.node.rows())
             return not (is_due or self.node.status().get("statusDue") or self.requests(mark))
 
-        wait_for(is_quiet, 60, lambda: f"a quiet node: {self.node.status()}")
+        # the first inspections of new pods share their parent's budget
+        wait_for(is_quiet, 60 + self.n_pods, lambda: f"a quiet node: {self.node.status()}")
 
     def requests(self, mark):
         """statd renews its watches of the API server now and then, with any number of pods."""

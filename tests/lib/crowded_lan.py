@@ -13,7 +13,8 @@ from steady_traffic import Traffic
 
 PODS = int(os.environ.get("NETCLAIM_PODS", "250"))
 ROUNDS = 10
-INTERVAL = round(max(0.5, PODS / 80) * STRETCH, 1)  # of the watch, in seconds
+# Of the watch, in seconds. With a shorter one, the watch leaves the first inspections no budget.
+INTERVAL = round(max(0.5 * STRETCH, PODS / 20), 1)
 PAUSE = 2 if IN_VM else 0.2  # between two datagrams of a flow
 NEW_SENDERS_A_SECOND = 5  # their first requests alone would exceed the limit if they came together
 
