@@ -12,17 +12,9 @@ import pytest
 from lan_node import addresses_of, kinds, power_off
 from procs import wait_for
 from two_servers import EVERYONE, REQUEST, DhcpTap, late, second_server
-from watched_node import ROUTER, WatchedNode
+from watched_node import ROUTER
 
 pytestmark = pytest.mark.needs_root
-
-
-@pytest.fixture
-def node(procs, rundir, world):
-    made = WatchedNode(procs, rundir, world)
-    yield made
-    made.close()
-    procs.all.clear()
 
 
 def start(node, *options):

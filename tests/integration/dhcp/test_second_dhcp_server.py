@@ -11,7 +11,7 @@ from clock import Clock
 from lan_node import addresses_of
 from procs import BUILD, wait_for
 from two_servers import DISCOVER, REQUEST, DhcpTap, Message, late, second_server
-from watched_node import LINK, ROUTER, WatchedNode, mac_of
+from watched_node import LINK, ROUTER, mac_of
 
 pytestmark = pytest.mark.needs_root
 with_clock = pytest.mark.skipif("asan" in BUILD.name, reason="the sanitizer's library comes first")
@@ -19,14 +19,6 @@ with_clock = pytest.mark.skipif("asan" in BUILD.name, reason="the sanitizer's li
 RENEWAL_SECONDS = 4
 BOTH = ("statd", "ipam-dhcp")
 DAY = 86400
-
-
-@pytest.fixture
-def node(procs, rundir, world):
-    made = WatchedNode(procs, rundir, world)
-    yield made
-    made.close()
-    procs.all.clear()
 
 
 def start(node, *options):
