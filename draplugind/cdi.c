@@ -66,6 +66,7 @@ void cdi_content_fini(struct cdi_content *content)
 	free(content->container_path);
 	free(content->files.v);
 	strlist_fini(&content->variables);
+	strlist_fini(&content->links);
 }
 
 static void add_edit(json_t *edits, const char *kind, json_t *edit)
@@ -96,6 +97,16 @@ static void add_files(json_t *edits, const struct device_files *files, struct st
 	}
 }
 
+/* The mount fails in a network namespace without the link. nrihookd replaces it in each container that it admits, so the gate
+ * decides only while nrihookd is away or late. */
+static void add_gate(json_t *edits, const struct cdi_content *content, size_t i)
+{
+	cleanup_free char *source = xasprintf(CLAIM_FILES_GATE_DIR "%s/tag", content->links.v[i]);
+	cleanup_free char *destination = xasprintf("%s" CLAIM_FILES_GATE "%zu", content->container_path, i);
+
+	add_mount(edits, source, destination);
+}
+
 static json_t *edits_of(const struct cdi_content *content)
 {
 	cleanup_free char *limit = NULL;
@@ -107,6 +118,8 @@ static json_t *edits_of(const struct cdi_content *content)
 		limit = xasprintf("%s" CLAIM_FILES_MEMLOCK "%" PRId64, content->container_path, content->memlock);
 		add_mount(edits, content->host_path, limit);
 	}
+	for (size_t i = 0; i < content->links.n; i++)
+		add_gate(edits, content, i);
 	for (size_t i = 0; i < content->files.n; i++)
 		add_files(edits, &content->files.v[i], &added);
 	for (size_t i = 0; i < content->variables.n; i++)

@@ -26,7 +26,10 @@ struct cdi_content {
 	struct REC_LIST(struct device_files) files;
 	struct strlist variables; /* NAME=value */
 	int64_t memlock;          /* 0: none */
+	struct strlist links;     /* without which no container starts */
 };
+/* For `links`: a name that no link can have. */
+#define CDI_NO_LINK "netclaim has not attached the device"
 void cdi_content_fini(struct cdi_content *content);
 
 /* "<driver>/metadata=<uid>_<request>", the caller's: what the kubelet passes to the runtime. */

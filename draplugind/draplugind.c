@@ -235,7 +235,8 @@ int draplugind_open(
 	if (!S_ISDIR(st.st_mode))
 		return err_set(err, ERR_INVALID, "--kubelet-dir %s: is not a directory",
 			options->kubelet_dir);
-	return files_start(&d->files, options->kubelet_dir, options->cdi_dir, options->devinfo_dir, options->sysfs_root, err);
+	return files_start(&d->files, options->kubelet_dir, options->cdi_dir, options->devinfo_dir, options->sysfs_root,
+		str_equal(options->on_attach_failure, "log"), err);
 }
 
 void draplugind_init(struct draplugind *d)

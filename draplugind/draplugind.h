@@ -19,6 +19,7 @@ struct draplugind_options {
 	const char *cdi_dir;
 	const char *devinfo_dir;
 	const char *sysfs_root;
+	const char *on_attach_failure;
 	int64_t drain_s; /* how long it serves the kubelet after SIGTERM */
 };
 

@@ -147,11 +147,11 @@ static int run_child(int parent, void *ctx)
 /* --- the parent --------------------------------------------------------------------------- */
 
 int files_start(struct files *f, const char *kubelet_dir, const char *cdi_dir, const char *devinfo_dir,
-	const char *sysfs_root, struct err *err)
+	const char *sysfs_root, bool omits_gates, struct err *err)
 {
 	struct child c = {
 		.writer = {.kubelet_dir = kubelet_dir, .cdi = {.dir = cdi_dir}, .devinfo_dir = devinfo_dir,
-			.sysfs_root = sysfs_root}};
+			.sysfs_root = sysfs_root, .omits_gates = omits_gates}};
 	const int size = WRITER_MAX_REQUEST;
 
 	c.writer.plugins_dir = xasprintf("%s/" PLUGINS_DIR, kubelet_dir);

@@ -25,7 +25,7 @@ struct files {
 
 /* To be called while the process is privileged and has one thread. */
 int files_start(struct files *f, const char *kubelet_dir, const char *cdi_dir, const char *devinfo_dir,
-	const char *sysfs_root, struct err *err);
+	const char *sysfs_root, bool omits_gates, struct err *err);
 void files_fini(struct files *f);
 
 /* Before all that follows, each of which waits for the child as one waits for a file system.

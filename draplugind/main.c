@@ -18,6 +18,9 @@ static const struct cli_option cli_options[] = {
 		"where Multus reads DeviceInfo files")},
 	{CLI_OPTION(struct draplugind_options, sysfs_root, "sysfs-root", CLI_PATH, "DIR",
 		"where the files of devices are looked up")},
+	{CLI_OPTION(struct draplugind_options, on_attach_failure, "on-attach-failure", CLI_TEXT, "ACTION",
+		"what becomes of a container without its devices while nrihookd is away"),
+		.choices = "refuse|log"},
 	{CLI_OPTION(struct draplugind_options, drain_s, "drain", CLI_UINT, "SECONDS",
 		"on SIGTERM, keep serving the kubelet for this long"),
 		.max = DRAIN_MAX_S},
@@ -48,6 +51,7 @@ int main(int argc, char **argv)
 		.cdi_dir = "/var/run/cdi",
 		.devinfo_dir = "/var/run/k8s.cni.cncf.io/devinfo/dp",
 		.sysfs_root = "/sys",
+		.on_attach_failure = "refuse",
 	};
 	struct draplugind d;
 	struct err err;

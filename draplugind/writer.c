@@ -170,6 +170,14 @@ static int add_access(const struct writer *w, const struct device_access *access
 	return 0;
 }
 
+/* The link that a container must have, or NULL. Before the attach, a link of its name would be another program's. */
+static const char *gate_of(const struct prepared_device *device)
+{
+	if (device->awaits_attach.v)
+		return CDI_NO_LINK;
+	return device->multus ? NULL : device->if_name;
+}
+
 /* Call cdi_content_fini() for *ret, also after a failure. */
 static int find_content(const struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct cdi_content *ret, struct err *err)
@@ -187,6 +195,8 @@ static int find_content(const struct writer *w, const struct claim_ref *claim,
 			continue;
 		if (device->multus && device->multus->contract.v == MULTUS_CDI)
 			strlist_add(&ret->device_ids, device->multus->device_id);
+		if (!w->omits_gates && gate_of(device))
+			strlist_add_once(&ret->links, gate_of(device));
 		if (device->access && add_access(w, device->access, ret, err) < 0)
 			return err_wrap(err, "files of device %s", device->device);
 	}

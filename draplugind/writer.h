@@ -46,6 +46,7 @@ struct writer {
 	char *plugins_dir;
 	const char *devinfo_dir;
 	const char *sysfs_root;
+	bool omits_gates; /* a container may start without its device */
 	struct metadata metadata;
 	struct cdi cdi; /* its driver is NULL until it is set, and stays then */
 	struct bound_socket sockets[FILES_SOCKETS];

@@ -170,6 +170,17 @@ spec:
             - nrihookd
           args:
             - --kubelet-dir=/var/lib/kubelet
+            - --liveness-socket=/dev/nrihookd.sock # the container's only writable directory
+          # The runtime starts no container on the node while nrihookd hangs, so the kubelet must end it then.
+          livenessProbe:
+            exec:
+              command:
+                - nrihookd
+                - --probe=/dev/nrihookd.sock
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 2
+            terminationGracePeriodSeconds: 5
           lifecycle:
             preStop:
               exec:

@@ -7,4 +7,5 @@ resources:
   - crds/ciliumnetworkdriverclusterconfigs.yaml
   - rbac.yaml
   - admission.yaml
+  - one-pod.yaml
   - daemonset.yaml

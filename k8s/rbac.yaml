@@ -96,13 +96,21 @@ rules:
       - "kube\x2dsystem"
     verbs:
       - get
-  # restore: the pods of the node (fieldSelector=spec.nodeName=NODE) and their claims; ports that a claim names
+  # restore: the pods of the node (fieldSelector=spec.nodeName=NODE) and their claims; ports that a claim names.
+  # statd lists them as the node of its token, which sees no others. Before Kubernetes 1.36, also apply all-pods.yaml
   - apiGroups:
       - ""
     resources:
       - pods
     verbs:
-      - list
+      - impersonate-on:associated-node:list
+  # the same calls: the permission to act as that node, only for the verb above
+  - apiGroups:
+      - authentication.k8s.io
+    resources:
+      - nodes
+    verbs:
+      - impersonate:associated-node
   # events of pods and claims
   - apiGroups:
       - events.k8s.io

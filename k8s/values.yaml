@@ -23,8 +23,8 @@ networkReaders:
 # Further fields of the nodes' configuration, such as `clusterSubnets`, or the long form: `deviceManagerConfigs` and `pools`. With
 # pools, the chart configures all nodes and runs the operator, as it does with networks. See docs/reference/configuration.md.
 nodeConfig: {}
-#  # Pods reach all nodes and the API server through eth0, where NetworkPolicies apply; see docs/routes.md.
-#  nodesViaEth0: true
+#  # Lets pods reach the other nodes through their second interface, past NetworkPolicies; see docs/routes.md.
+#  nodesViaEth0: false
 
 # Lets one change go on although it cuts running pods off from their router. The status of the stopped rollout names the ID of
 # that change; see docs/plan-and-test.md.
@@ -143,12 +143,16 @@ monitoring:
 # is `true`. On OpenShift it is `false`, because the SCC must first allow that capability, as k8s/openshift.yaml does.
 probesFromPods:
 
+# Lets statd list the pods of all nodes; see k8s/all-pods.yaml. The default is `false` if the API server can restrict statd to the pods of
+# its own node, as from Kubernetes 1.36 on. It is `true` for one upgrade from a release whose statd needs that permission.
+listAllPods:
+
 # The seconds between two looks of a node at each device of a running pod; see docs/running-pods.md. `0` turns this watch off. If it
 # is empty, the default of statd's `--watch-interval` applies.
 watchInterval:
 
 # Installs an admission policy that keeps a second pod that uses a claim Pending; see k8s/one-pod.yaml.
-onePodPolicy: false
+onePodPolicy: true
 
 # Installs an admission policy that refuses claims with misspelt parameters when they are created; see k8s/parameters.yaml.
 parametersPolicy: false

@@ -199,8 +199,10 @@ also does not count if all rules that select the table match _from_ or _to_ a si
 the interface. Clouds configure additional interfaces in this way. Any other rule makes the
 route count, including the _l3mdev_ rule of a node with VRFs.
 
-Addresses and other routes do not count as use; dmgr-sriov restores them after the claim. It
-checks the use whenever links, default routes or rules change, and again at the prepare and the
+The node also uses a whole NIC or PF that is up and has a global IP address, unless an entry of _nics_
+without wildcards names it, or a pool has _addressing: Inherit_. The addresses of a VF, and other
+routes, do not count as use; dmgr-sriov restores them after the claim. It
+checks the use whenever links, addresses, default routes or rules change, and again at the prepare and the
 attach.
 
 dmgr-sriov offers at most 4096 devices. It takes the prepared devices first, and then the

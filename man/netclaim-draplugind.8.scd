@@ -79,6 +79,10 @@ affected. At most 2048 claims can be in progress at the same time.
 *--sysfs-root*=_DIR_
 	Where the files of devices are looked up. The default is _/sys_.
 
+*--on-attach-failure*=_ACTION_
+	What becomes of a container without its devices while nrihookd is away: refuse or log. The default is
+	_refuse_.
+
 *--drain*=_SECONDS_
 	On SIGTERM, keep serving the kubelet for this long. The range is 0 to 15. The default is 0.
 
@@ -97,6 +101,21 @@ affected. At most 2048 claims can be in progress at the same time.
 	Show the version and exit.
 
 ; end list
+
+# GATES
+
+The CDI specification of a claim has a _gate_ for each interface: a mount whose source is
+_/proc/sys/net/ipv4/conf/INTERFACE/tag_. The runtime reads that path in the container's network
+namespace, so no container starts there without the interface. Until netclaim has attached the
+device, the source is a path that cannot exist.
+
+*netclaim-nrihookd*(8) replaces the gates of each container that it admits by _/dev/null_. So they
+decide only while nrihookd is away or late. These containers cannot restart meanwhile: those of a
+pod that has renamed its interface, that has a sandboxed runtime, or that has a user namespace
+under runc 1.1. A device on vfio-pci, and one that Multus attaches, has no gate.
+
+With *--on-attach-failure=log*, draplugind writes no gates. The chart sets that option if nrihookd
+has it.
 
 # FILES
 

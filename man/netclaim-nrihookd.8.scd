@@ -24,8 +24,10 @@ removed, and when the claim is unprepared.
 
 ## No container starts without its devices
 
-If a plugin answers late or not at all, the runtime starts the pod without its devices. nrihookd
-therefore answers every event in time, and checks each pod twice.
+If a plugin answers late or not at all, a runtime without failure policies starts the pod without
+its devices. nrihookd therefore answers every event in time, and checks each pod twice. It asks a
+runtime that has failure policies, as containerd 2.3.8 and 2.4.3, to refuse the pod instead. Such a
+runtime starts no pod while nrihookd hangs, until the liveness probe or systemd's watchdog ends it.
 
 The first check is at the start of the sandbox. If the devices cannot be attached, nrihookd
 answers with an error, and the sandbox does not start. The kubelet reports the reason in an
@@ -182,7 +184,8 @@ The second pod that uses a claim
 	What becomes of a pod whose devices cannot be attached: refuse or log. The default is _refuse_.
 
 	With *refuse*, nrihookd refuses the pod's sandbox or containers as described above. With *log*, the pod
-	starts without its devices, and nrihookd logs an error with the pod, the sandbox and the reason.
+	starts without its devices, and nrihookd logs an error with the pod, the sandbox and the reason. Give
+	*netclaim-draplugind*(8) the same option.
 
 *--sandboxed-handlers*=_PATTERNS_
 	The runtime handlers whose sandboxes have their own network stack. The default is
@@ -196,6 +199,12 @@ The second pod that uses a claim
 
 	Use it if Multus does not run on the node. The chart sets this option if _multusAnnotation_ is enabled
 	without _besideMultus_.
+
+*--liveness-socket*=_PATH_
+	Answer liveness probes on this socket.
+
+*--probe*=_PATH_
+	Only wait for the answer of the nrihookd that has this liveness socket.
 
 *-h*, *--help*
 	Show this help and exit.
@@ -252,8 +261,9 @@ plugin registers. The kubelet removes the containers first. Do the same when you
 hand.
 
 The runtime starts pods without asking nrihookd while nrihookd is not running, or is waiting for
-*netclaim-statd*(8) for the first time. With containerd 2.2 or CRI-O 1.34 and later, you can
-make pods with a claim wait instead. First enable the runtime's default validator. For
+*netclaim-statd*(8) for the first time. Only containers that list a claim then wait for its devices,
+see *GATES* in *netclaim-draplugind*(8). With containerd 2.2 or CRI-O 1.34 and later, you can
+make all containers of pods with a claim wait. First enable the runtime's default validator. For
 containerd, set *enable = true* in the section *default_validator* of the NRI plugin. For CRI-O,
 set *nri_enable_default_validator*. Each pod with a claim also needs the annotation below, which
 contains the name of the driver. From Kubernetes 1.36 on, the chart adds it to pods that ask for

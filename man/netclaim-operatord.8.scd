@@ -259,10 +259,10 @@ _externalIPs_ of all Services, without the addresses of Nodes; see *What stays o
 up to 256 ranges, with the load balancer addresses first; beyond that the operator logs a warning. A change
 costs one write for each node, and does not wait for a rollout.
 
-If a ClusterConfig has _nodesViaEth0_, the annotation of its nodes also has the addresses of all Nodes, and the endpoints
-in the EndpointSlice _default/kubernetes_. After a change of these addresses, operatord waits before it passes on the next
+Unless a ClusterConfig sets _nodesViaEth0_, the annotation _netclaim-node-addresses_ of its nodes has the addresses of all Nodes,
+and the endpoints in the EndpointSlice _default/kubernetes_. With _true_, the annotation of the Services has them. After a change of these addresses, operatord waits before it passes on the next
 one: for 5 seconds with 100 nodes, and for 50 seconds with 1,000. It therefore writes at most 20 NodeConfigs a second on
-average. The annotation has room for 256 entries, including those of Services, and a block of consecutive addresses counts once for each CIDR that it needs. If they do not fit,
+average. The annotations have room for 256 entries together, and a block of consecutive addresses counts once for each CIDR that it needs. If they do not fit,
 Services come first, then the API server, then the nodes with the lowest addresses. operatord then logs a warning, and
 reports a problem of each network in the ClusterConfig's status. It does the same if it may not read the EndpointSlice.
 

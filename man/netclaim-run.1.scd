@@ -236,8 +236,9 @@ If *netclaim-run* is killed, the command is killed too, and statd frees the devi
 If statd stops, the command keeps its devices. When statd starts again, it waits 20 seconds for
 *netclaim-run* to reconnect. If *netclaim-run* does not reconnect, statd frees the devices.
 
-With *--netns*, *netclaim-run* waits up to five seconds at its end for a statd that restarts, because statd needs the namespace
-to take the devices out of it. If statd comes back later, it still deletes a virtual interface there, but leaves its routing
+With *--netns*, statd needs the namespace to take the devices out of it. So at its end, *netclaim-run* waits up to five seconds
+for a statd that restarts. It then exits, and leaves a process in the background that goes on waiting; with *--keep-waiting* it
+leaves none. If no such process is left when statd comes back, statd still deletes a virtual interface, but leaves its routing
 rules and nftables tables. A VF or NIC then stays allocated until the namespace ends: stop the processes in it, and delete it.
 
 While the command runs, statd stores the command's claim in the claims directory, under the

@@ -132,8 +132,9 @@ _spec.clusterSubnets_ (list of up to 32)
 	See *What stays on eth0*, also for what happens without the field.
 
 _spec.nodesViaEth0_ (boolean)
-	With _true_, pods reach all Nodes and the API server through eth0, even if a claimed interface's subnet
-	or routes cover their addresses. It needs netclaim's operator. The default is _false_.
+	Whether pods reach all Nodes and the API server through eth0, even if a claimed interface's subnet or
+	routes cover their addresses. It needs netclaim's operator. By default they do, except by an interface
+	with RDMA.
 
 	See *Other nodes on eth0*.
 
@@ -298,10 +299,10 @@ _dhcpClientID_ (_duid_ or _mac_)
 	reservations by MAC address, such as that of Windows.
 
 _routerAdvertisements_ (boolean)
-	With _false_, the network's pods take no IPv6 address or route from router advertisements. The default
-	is _true_.
+	Whether the network's pods take IPv6 router advertisements. By default they do, unless they have only
+	IPv4 addresses.
 
-	_false_ stands for the sysctl _accept\_ra: "0"_.
+	_false_ stands for the sysctl _accept\_ra: "0"_, and _true_ for _"2"_, which also works in a pod that forwards.
 
 _advertisedRoutes_ (boolean)
 	With _true_, the network's pods take the routes to other IPv6 subnets, up to /64, from router
@@ -327,8 +328,8 @@ _discovery_ (boolean)
 	mDNS, SSDP and Wake-on-LAN. The default is _false_.
 
 _conflictDetection_ (boolean)
-	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
-	from DHCP, of StatefulSets, and in a subnet of the node.
+	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for each
+	address. With _true_, the pod also waits for a carrier.
 
 _nodeLocal_ (boolean)
 	With _true_, each node has a network of its own: the operator does not divide the ranges, and an overlap
@@ -673,7 +674,19 @@ _limits_ of a pool or network is a list of entries. The entry whose _namespaces_
 applies. If there is no such entry, the entry without _namespaces_ applies. If that is missing too, the claim is
 refused. The commands of *netclaim-run*(1) have the namespace _netclaim-run_. _docs/limits.md_ has examples.
 
-An entry can have the following lists. An absent list allows everything, and an empty list allows nothing. The
+By default a claim cannot do the following, and neither can the pod's annotation of Multus. The list in brackets allows it, and so
+does the empty entry _{}_. A command is not restricted in this way.
+
+- Change _vlan_ or _vf.vlanProto_ in a network, or if its pool, class or device has a VLAN (_vlans_ or _parameters_).
+- Change another field of _vf_ that its pool or class has (_parameters_).
+- Name an address pool that another network or pool uses, and its own does not (_addressPools_).
+- Set a MAC address that is not locally administered (_parameters_).
+- Turn on the sysctls _forwarding_, _force\_forwarding_, _proxy\_arp_ or _proxy\_arp\_pvlan_ (_parameters_).
+- Add a proxy neighbor (_subnets_ or _parameters_).
+
+*Address conflicts* has the rules for static addresses. The admission policy checks none of these defaults.
+
+An entry can have the following lists. An absent list restricts nothing further, and an empty list allows nothing. The
 exception is _final_, which lists what is forbidden.
 
 ; begin list: fields spec.pools[].limits[]
@@ -836,8 +849,8 @@ _discovery_ (boolean)
 	The parameter _routes_ replaces them.
 
 _conflictDetection_ (boolean)
-	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for addresses
-	from DHCP, of StatefulSets, and in a subnet of the node.
+	Whether netclaim asks other hosts for an address before a pod gets it. By default it asks for each
+	address. With _true_, the pod also waits for a carrier.
 
 	See *Address conflicts*.
 
@@ -964,24 +977,18 @@ An address pool never gives a pod the following addresses:
   DHCP server offers it or no other address is available.
 
 To find other hosts, netclaim sends a _probe_ for the address before a pod gets it: an ARP probe, or in IPv6 a
-neighbor solicitation. _conflictDetection_ of the address pool chooses which addresses are probed:
+neighbor solicitation. _conflictDetection: false_ turns that off, also for the static addresses of the network's claims.
 
-_not set_
-	The node probes those addresses of ranges that lie in one of the node's subnets. These are the subnets of the
-	node's addresses; for a /32 or /128 address, the subnet of a route on the same link. An address from DHCP or from the
-	range of a StatefulSet is probed in any subnet.
-
-_true_
-	All addresses are probed. Outside the node's subnets, the pod's device sends the probe
-	itself, in its VLAN. Its link then goes up and down once before the pod gets it, and other pods wait while the
-	kernel does that. An ipvlan in mode _l3_ or _l3s_ has no ARP, so the interface below it sends the probe, from an
-	address of the node.
-
-_false_
-	No address is probed.
+The node sends the probe for an address in one of its subnets. These are the subnets of the node's addresses; for a /32 or
+/128 address, the subnet of a route on the same link. Elsewhere the pod's device sends the probe itself, in its VLAN. Its
+link then goes up and down once before the pod gets it, and other pods wait while the kernel does that. An ipvlan in mode
+_l3_ or _l3s_ has no ARP, so the interface below it sends the probe, from an address of the node. A device on vfio-pci cannot
+send one.
 
 The probe is sent twice when the claim is prepared. netclaim listens for answers while the runtime creates the pod's
-sandbox, and for at least 32 ms. A probe needs a carrier, so the pod waits until the link has one. If a host answers, the
+sandbox, and for at least 32 ms. A probe needs a carrier, so the pod waits until the link has one. It starts without
+a probe only if its address is static, or if its own device has had no carrier for 5 seconds; not so with
+_conflictDetection: true_, or with the address of a StatefulSet. If a host answers, the
 pod gets the next address and the Event _AddressSkipped_. For ten minutes the skipped address is tried only if no other
 address is free, and *statctl status* names it. A claim is refused after 256 addresses that are in use.
 
@@ -999,14 +1006,22 @@ _AddressConflict_:
   that answers for every address. That MAC address is then ignored for ten minutes, so a real conflict may be missed.
   The watch ignores it for as long as the pods of these ten minutes run.
 
-A static address is refused if the node has it in the device's network: on the parent or PF, or on a bond, bridge or
-VLAN interface that leads to the same network. Other conflicts of a static address may be intended, because the pod
-may be the router. In the following cases the pod starts, with the Event _AddressConflict_ and a warning in statd's log:
+A static address is always refused if the node has it in the device's network: on the parent or PF, or on a bond, bridge or
+VLAN interface that leads to the same network. It is also refused if a host answers for it, or if another pod of the node has it in
+the same network or on the same parent. For ten minutes after a host has answered, each further try waits almost a second for it.
 
-- Another device of the node has the address in the same VLAN. *statctl status* names both devices. This happens with
-  a static address in a ResourceClaimTemplate, of which *statctl check* warns.
-- The node has the address on another link, or uses it as a next hop.
-- The address is in a subnet of the node, and another host answers for it.
+An address that a claim or the pod's annotation chooses is refused in more cases, so that a host that is off keeps it too:
+
+- The node has it on any link, or uses it as a next hop.
+- It is a gateway of any network in the same address space.
+- It is in the range of another network, or reserved for another StatefulSet.
+- The operator lists it as the address of a Node or Service.
+
+The limits can grant an address, by an entry of _subnets_ with only that address or by the empty entry _{}_. The pod then starts,
+with the Event _AddressConflict_. So does a pod with a dummy device.
+
+A MAC address that a claim or annotation chooses is refused if a link of the node has it, or an entry of the node's neighbor table
+for another IP address. The kernel then verifies that entry, so that of a host that is gone lasts only some seconds.
 
 A static IPv6 address must also pass the kernel's duplicate address detection; see _addresses[].noDAD_ under
 *Interface*. Duplicate address detection does not run for addresses from an address pool.
@@ -1261,8 +1276,9 @@ _interfaceSysctlIPv4_ (map of up to 128)
 	They are written in the pod before the interface is brought up. Use only the part after the interface
 	name: _arp\_filter_, not _net.ipv4.conf.net1.arp\_filter_.
 
-	For an interface with addresses, netclaim sets the following sysctls unless they are given here. It
-	always sets _arp\_notify_. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must
+	netclaim sets the following sysctls unless they are given here. It turns off _forwarding_ and _route\_localnet_,
+	see *Forwarding*. For an interface with addresses, it always sets _arp\_notify_. It turns off _accept\_ra_ if all
+	addresses are of IPv4, and _autoconf_ if one is of IPv6. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must
 	have no default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_
 	and _accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
 	With _sourceRouting_ it sets _arp\_ignore_ and _arp\_announce_.
@@ -1589,7 +1605,8 @@ _dhcp_ (boolean)
 	With _true_, this is short for _addressing: DHCP_. The default is _false_.
 
 _forwarding_ (boolean)
-	Short for the sysctl _forwarding_ of IPv4 and IPv6. By default it is not changed.
+	With _true_, the pod may route packets to and from the interface. It is short for the sysctl
+	_forwarding_ of IPv4 and IPv6. The default is _false_.
 
 _arpIgnore_ (integer, 0 to 8)
 	Short for the sysctl _arp\_ignore_. By default only _sourceRouting_ changes it.
@@ -1853,8 +1870,8 @@ _routes[].onLink_ (boolean)
 ; "make manifests" writes each term and its first paragraph. It keeps further paragraphs.
 
 _rules[].priority_ (integer, 0 to 32765)
-	Rules with a lower number come first. With 0, the default, the rule has the next free priority before
-	the rule of the main table.
+	Rules with a lower number come first. With 0, the default, the rule has the priority 32765, and the
+	rules apply in the order of their list.
 
 _rules[].source_ (text, up to 43 bytes)
 	The rule applies only to packets from this subnet, by default from any.
@@ -1891,10 +1908,24 @@ _neighbors[].proxy_ (boolean)
 
 ; end list
 
+## Forwarding
+
+A sandbox inherits the IPv4 sysctls of its node, and with k3s also those of IPv6. So it would forward packets, and with
+kube-proxy it would accept packets for 127.0.0.1 from the network. Unless the parameters turn _forwarding_ on, netclaim does this:
+
+- It sets _forwarding_ of the interface to 0, in both families.
+- It sets _net.ipv4.conf.all.route\_localnet_ to 0, and gives its value to eth0. It does so also with _forwarding_.
+- The nftables table _netclaim-pod-is-no-router_ drops what no sysctl stops: forwarded IPv6 packets from the interface, packets that
+  are forwarded from eth0 to it, and packets that arrive on it for an address of eth0. The last rule is left out if a route of the
+  interface has no address of its own family to send from.
+
+With _interface.plain_ there is no table. netclaim then sets _net.ipv6.conf.all.forwarding_ to 0, unless another interface of the pod
+forwards. The network can still reach the address of eth0. A dummy device, and one that Multus attaches, gets none of this.
+
 ## What stays on eth0
 
 In this section, eth0 means the interface to which the cluster's network has given the default route, whatever its name is. If a claimed interface
-is in a subnet of the node (with _spec.nodesViaEth0_, of any node), or has routes or a router, netclaim adds routing
+is in a subnet of the node (with the operator, of any node), or has routes or a router, netclaim adds routing
 rules that keep the following packets on eth0.
 An _unbound_ socket is a socket that is bound neither to the claimed interface nor to its address.
 
@@ -1906,10 +1937,9 @@ An _unbound_ socket is a socket that is bound neither to the claimed interface n
 - Packets of unbound sockets to the load balancer and external addresses of Services, by the table 2110000001.
   *netclaim-operatord*(8) writes these addresses into the configuration's annotation _netclaim-service-addresses_. The
   interface's routers and the claimed addresses of the node's pods are left out.
-- With _spec.nodesViaEth0_: in the same way, packets of unbound sockets to the addresses of all Nodes, including the pod's
-  own, and of the API server. The interface's routers are then not left out.
-- If _spec.clusterSubnets_ is not set: packets to the /16 or /48 around the address of eth0. This only overrides a
-  default route of the claimed interface, not its other routes.
+- In the same way, packets of unbound sockets to the addresses of all Nodes, including the pod's own, and of the API
+  server; see *Other nodes on eth0*.
+- If _spec.clusterSubnets_ is not set: packets to the /16 or /48 around the address of eth0.
 - With _defaultRoute: Preferred_: packets to the _destination_ of each entry of _rules_ that has no other selector and
   no table, such as _rules: [{destination: 172.16.0.0/12}]_.
 
@@ -1927,16 +1957,17 @@ interface is net1, with the address 192.168.1.200/24:
   30000 to 32767 use eth0. All other packets use net1.
 - The node has 192.168.1.11 on another link that has no default route, as in a storage network. All packets use net1.
 
-*ip rule* in the pod shows the rules. They come after the rules of a service mesh or VPN. The rules and their routes have
+*ip rule* in the pod shows the rules. They come after the rules of a service mesh or VPN. The copies of eth0's routes get a
+changed MTU at the watch's next look. The rules and their routes have
 the protocol 112, and are deleted with the pod's last device. They recognize a claimed interface by its group,
 1852007023. A claim with neither addresses nor routes gets no rules, so use _addressing: SLAAC_ for an interface that
 gets its addresses from an IPv6 router.
 
 ## Other nodes on eth0
 
-A pod reaches other nodes through a claimed interface if its subnet or routes cover their addresses. No NetworkPolicy
-applies to these connections. _spec.nodesViaEth0_ keeps them on eth0, in IPv4 and IPv6, also with _defaultRoute: Preferred_.
-The field also applies to running pods. Other nodes can still connect to the claimed interface's address.
+A pod would reach other nodes through a claimed interface if its subnet or routes cover their addresses. No NetworkPolicy
+applies to such connections. So netclaim keeps them on eth0, in IPv4 and IPv6, also with _defaultRoute: Preferred_.
+_spec.nodesViaEth0: false_ turns that off, and _true_ extends it to interfaces with RDMA. The field also applies to running pods. Other nodes can still connect to the claimed interface's address.
 
 The field covers the _InternalIP_ and _ExternalIP_ addresses of all Nodes, the pod's own included, and the endpoints of
 the API server. *netclaim-operatord*(8) passes these addresses on together with those of load balancers, and pods treat

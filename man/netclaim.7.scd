@@ -440,7 +440,7 @@ _netclaim@NAME_
 
 _netclaim@NETWORK_
 	Holds a device of this network, if there is no such file. If there is no such network
-	either, systemd skips the unit.
+	either, the unit fails, and leaves a namespace of that name alone.
 
 _netclaim@NAME:NETWORK_
 	Holds a device of this network under the name _NAME_, see *--name* in *netclaim-run*(1).
@@ -485,7 +485,8 @@ The old daemons wait up to 20 seconds until the pods that are already starting h
 devices. In the containers that start first, the metadata file may then lack some addresses and
 numbers of receive queues.
 
-A pod can start without its devices in three cases:
+A container that lists a claim waits for its devices even while netclaim is stopped, see *GATES* in
+*netclaim-draplugind*(8). Any other container can start without its pod's devices in three cases:
 
 - The runtime creates the pod's sandbox only after these 20 seconds.
 - The runtime recreates the pod's sandbox during the update.
@@ -593,9 +594,9 @@ state of each process.
 	*statctl allocations* no longer shows the claim. A Deployment that names a claim needs one
 	replica and the strategy _Recreate_.
 
-	netclaim recognises the second pod only if one of its containers lists the claim under
-	_resources.claims_. Otherwise the second pod starts without the device. The admission
-	policy in _k8s/one-pod.yaml_ prevents that.
+	The admission policy in _k8s/one-pod.yaml_ keeps such a pod Pending. Without it, netclaim
+	recognises the second pod only if one of its containers lists the claim under
+	_resources.claims_, and any other starts without the device.
 
 *a container of the pod has a claim of which nothing is prepared on this node*
 	The kubelet considers the claim prepared, but statd has released it. Delete the pod,

@@ -46,8 +46,8 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	that has not answered.
 
 	_Failing networks_ lists the running pods whose network fails, with the cause, see *FAILING NETWORKS* in *netclaim*(7).
-	With *-o json* these sentences are in _failures_, and also in _notes_. They change neither the state nor the exit status, because
-	the command is the readiness probe of netclaim's pod. The exit status of *summary* reports them.
+	With *-o json* these sentences are in _failures_, and also in _notes_. They do not change the state. The exit status is 4,
+	except with *--or-unconfigured*, which the readiness probe of netclaim's pod has.
 
 	_Silent routers_, in JSON _silentRouters_, lists the routers and gateways of running pods that have never answered a pod of their network on this node. That is no
 	fault, because a network need not have its router yet.
@@ -390,18 +390,22 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	- a node that does not answer, or whose statctl is of release 0.6.0;
 	- whether containerd 1.7 has CDI.
 
-	A warning does not change the result. The command warns of a VLAN whose frames Cilium would
+	A warning does not change the result. The command warns of a VLAN or of IPv6 whose frames Cilium would
 	drop, of a number of VFs that changes only at a reboot, and of _nodeLocal_ with _definitions_,
 	because such a range does not skip the addresses of Multus's pods. It also warns that only pods
 	will reach each other in a network on the uplink that has neither a VLAN nor a gateway, and
 	whose addresses are outside the uplink's subnets, and of a macvlan or ipvlan whose gateway is
 	the node's address on the parent.
 
+	On a node that runs a release before 0.8.0, the command also names the pods that a new default
+	may affect, with the values that keep them as they are. It cannot see whether a pod forwards packets,
+	so it names each pod that could.
+
 	With *-o json* or *-o yaml*, the output has _result_, _networks_, _pools_, _requirements_, and
 	_findings_ about the rest of the configuration. Each network or pool has _name_, _change_,
 	_result_, _fields_, _keptFields_, _problems_, _warnings_, _nodes_ (_selected_, _offering_,
 	_losing_, _notOffering_, _notChecked_), _pods_ (_changing_, _keepingOldSettings_,
-	_notStartingAgain_) and _whyNotStarting_. The last has the reasons that concern single pods. A
+	_notStartingAgain_), _whyNotStarting_ and _newDefaults_. The last two have the reasons that concern single pods. A
 	result is _good_, _bad_ or _not-checked_.
 
 *test* [_NETWORK_]...

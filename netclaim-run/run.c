@@ -9,6 +9,7 @@
  */
 #include "netclaim-run/run.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/random.h>
 #include <sys/wait.h>
@@ -89,9 +90,27 @@ static void fail(struct runner *r, const struct err *err)
 
 static void give_back(struct runner *r);
 
+/* The caller gets the command's status, and a copy of this process goes on waiting. A unit's namespace is deleted when the unit
+ * ends, so that needs none. */
 static void on_no_statd(uv_timer_t *timer)
 {
-	give_back(timer->data);
+	struct runner *r = timer->data;
+	const pid_t pid = r->options->keeps_waiting ? -1 : fork();
+	cleanup_close int null = -1;
+
+	if (pid < 0) {
+		give_back(r);
+		return;
+	}
+	if (pid > 0) {
+		cli_print_error("netclaim-run: statd is not running; process %d waits for it, and gives the devices back", (int)pid);
+		_exit(r->status);
+	}
+	(void)setsid();
+	null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		(void)dup2(null, fd);
+	(void)uv_loop_fork(&r->loop);
 }
 
 /* The namespace of --netns outlasts this program, so a new statd needs it to remove the devices.

@@ -132,12 +132,20 @@ static int read_drops(const void *request, void *ret, struct err *err)
 	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
 }
 
+static int set_tables_of_pod(const void *request, void *ret, struct err *err)
+{
+	const int rc = answer_table_set(request, ret, err);
+	struct err later;
+
+	return fence_table_set(request, ret, rc < 0 ? &later : err) < 0 ? -1 : rc;
+}
+
 static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const enum api_method method = rpc_call_method(call);
 	inquiry_job *job = method == API_NETNS_FILTER  ? filter_table_set
 			  : method == API_NETNS_GUARD ? guard_table_set
-			  : method == API_NETNS_ANSWERS ? answer_table_set
+			  : method == API_NETNS_ANSWERS ? set_tables_of_pod
 			  : method == API_NETNS_VERIFY ? tables_verify
 						      : read_drops;
 

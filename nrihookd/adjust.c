@@ -15,12 +15,20 @@ static char memlock_type[] = "RLIMIT_MEMLOCK";
 void adjust_fini(struct adjust *a)
 {
 	strlist_fini(&a->devices);
+	strlist_fini(&a->gates);
 }
 
 void adjust_see_variable(struct adjust *a, const char *variable)
 {
 	if (str_has_prefix(variable, DEVICE_VARIABLE_PREFIX) && a->devices.n < MAX_DEVICES)
 		strlist_add(&a->devices, variable);
+}
+
+void adjust_see_mount(struct adjust *a, const char *source, const char *destination)
+{
+	if (str_has_prefix(source, CLAIM_FILES_GATE_DIR) &&
+		strstr(destination, CLAIM_FILES_GATE) && a->gates.n < MAX_DEVICES)
+		strlist_add_once(&a->gates, destination);
 }
 
 void adjust_see_limit(struct adjust *a, const char *type, uint64_t soft)
@@ -41,6 +49,19 @@ uint64_t adjust_memlock_of_mount(const char *destination)
 	return bytes == MEMLOCK_UNLIMITED ? UINT64_MAX : (uint64_t)bytes; /* RLIM_INFINITY */
 }
 
+/* The mount that takes the place of a gate. NRI before 0.7 cannot remove one. */
+static nri_pb_mount_t open_gate(char *destination)
+{
+	static char bind[] = "bind", read_only[] = "ro", null[] = "/dev/null";
+	static char *options[] = {read_only, bind};
+
+	return (nri_pb_mount_t){.destination = destination,
+		.type = bind,
+		.source = null,
+		.options = options,
+		.options_count = ARRAY_SIZE(options)};
+}
+
 void adjust_put(const struct adjust *a, struct buf *to)
 {
 	nri_pb_posix_rlimit_t limit = {
@@ -50,8 +71,13 @@ void adjust_put(const struct adjust *a, struct buf *to)
 		.adjust = {.rlimits = &limit, .rlimits_count = a->memlock > a->has_memlock},
 	};
 	cleanup_free nri_pb_key_value_t *pairs = NULL;
+	cleanup_free nri_pb_mount_t *mounts = xcalloc(a->gates.n + 1, sizeof(*mounts));
 	cleanup_strlist struct strlist variables = {0};
 
+	for (size_t i = 0; i < a->gates.n; i++)
+		mounts[i] = open_gate(a->gates.v[i]);
+	response.adjust.mounts = mounts;
+	response.adjust.mounts_count = (pb_size_t)a->gates.n;
 	if (a->devices.n > 1)
 		variables_of_resources(&a->devices, &variables);
 	pairs = xcalloc(variables.n + 1, sizeof(*pairs));
@@ -62,6 +88,6 @@ void adjust_put(const struct adjust *a, struct buf *to)
 	}
 	response.adjust.env = pairs;
 	response.adjust.env_count = (pb_size_t)variables.n;
-	if (response.adjust.rlimits_count || variables.n)
+	if (response.adjust.rlimits_count || variables.n || a->gates.n)
 		ttrpc_put_pb(to, NRI_PB_CREATE_CONTAINER_RESPONSE_FIELDS, &response);
 }

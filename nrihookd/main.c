@@ -28,6 +28,10 @@ static const struct cli_option cli_options[] = {
 		"the runtime handlers whose sandboxes have their own network stack")},
 	{CLI_OPTION(struct nrihookd_options, is_without_multus, "without-multus", CLI_FLAG, NULL,
 		"refuse a pod that lacks an interface of its annotation k8s.v1.cni.cncf.io/networks")},
+	{CLI_OPTION(struct nrihookd_options, liveness_socket, "liveness-socket", CLI_PATH, "PATH",
+		"answer liveness probes on this socket")},
+	{CLI_OPTION(struct nrihookd_options, probed_socket, "probe", CLI_PATH, "PATH",
+		"only wait for the answer of the nrihookd that has this liveness socket")},
 };
 
 static const struct cli cli = {
@@ -45,6 +49,16 @@ static int confine(const struct nrihookd *d, struct err *err)
 		PLACE("runtime-dir", options->statd.runtime_dir));
 
 	return privileges_drop_and_confine(&nrihookd_privileges, &d->user, places, err);
+}
+
+static int probe(const char *path)
+{
+	struct err err;
+
+	if (liveness_ask(path, &err) == 0)
+		return 0;
+	cli_print_error("nrihookd: %s", err.message);
+	return 1;
 }
 
 int main(int argc, char **argv)
@@ -65,6 +79,8 @@ int main(int argc, char **argv)
 	int status;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
+	if (options.probed_socket)
+		return probe(options.probed_socket);
 	/* the loop is made by the confined process: libuv would else take an io_uring that the
 	 * filter refuses it to enter */
 	if (nrihookd_open(&d, &options, &err) < 0 || confine(&d, &err) < 0 ||

@@ -308,7 +308,10 @@ static const char *text_or_empty(const char *text)
 
 static int serve_configure(struct nri *n, const struct call *call, struct err *err)
 {
-	const nri_pb_configure_response_t result = {.events = EVENTS};
+	/* Without keep_connected, the kubelet's next attempt would start the pod without this plugin. */
+	const nri_pb_configure_response_t result = {.events = EVENTS,
+		.has_failure_policy = !n->ops->may_be_skipped || !n->ops->may_be_skipped(n->ctx),
+		.failure_policy = {.fail_request = true, .keep_connected = true}};
 	nri_pb_configure_request_t request = NRI_PB_CONFIGURE_REQUEST_INIT_ZERO;
 
 	if (decode(call, NRI_PB_CONFIGURE_REQUEST_FIELDS, &request, err) < 0)
@@ -540,6 +543,7 @@ static bool add_mount(pb_istream_t *stream, const pb_field_t *field UNUSED, void
 		return false;
 	claim = c->nri->ops->claim_of(c->nri->ctx, text_or_empty(mount.source));
 	see_request(c, &mount);
+	adjust_see_mount(&c->adjust, text_or_empty(mount.source), text_or_empty(mount.destination));
 	limit_check_mount(&c->annotations.limits, text_or_empty(mount.source));
 	pb_release(NRI_PB_MOUNT_FIELDS, &mount);
 	if (!claim || strlist_has(&c->claims, claim))

@@ -55,6 +55,8 @@ struct nri_pod {
 /* What the runtime calls. All arguments are borrowed for the call. */
 struct nri_ops {
 	void (*configured)(void *ctx, const char *runtime, const char *version);
+	/* Whether the runtime may go on without an answer that is late. NULL: it may not. */
+	bool (*may_be_skipped)(void *ctx);
 	/* A Synchronize may come in parts, and a connection may end between them: only after
 	 * sync_end is the list complete. It has been answered by then. */
 	void (*sync_begin)(void *ctx);
@@ -66,7 +68,7 @@ struct nri_ops {
 	/* The same for the request of any claim, also of one that netclaim does not attach. */
 	char *(*request_of)(void *ctx, const char *source);
 	/* To be answered by nri_reply(ticket), from inside here or later. After budget_ms the runtime
-	 * closes the connection and goes on without an answer. */
+	 * fails its request. One without failure policies closes the connection and goes on. */
 	void (*pod_event)(void *ctx, enum nri_event event, const struct nri_pod *pod,
 		uint64_t ticket, uint64_t budget_ms);
 };

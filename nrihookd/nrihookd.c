@@ -78,6 +78,13 @@ static void on_configured(void *ctx, const char *name, const char *version)
 	answer_configured(&d->operations.answers, name, version);
 }
 
+static bool may_be_skipped(void *ctx)
+{
+	const struct nrihookd *d = ctx;
+
+	return d->operations.answers.log_only;
+}
+
 static void on_list_begin(void *ctx)
 {
 	struct nrihookd *d = ctx;
@@ -288,6 +295,7 @@ static void on_shut_out(void *ctx, const struct err *err)
 const struct runtime_events nrihookd_events = {
 	.nri = {
 		.configured = on_configured,
+		.may_be_skipped = may_be_skipped,
 		.sync_begin = on_list_begin,
 		.sync_pod = on_list_pod,
 		.sync_end = on_list_end,
@@ -317,7 +325,7 @@ static const struct statd_client_role role = {
 
 int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, struct err *err)
 {
-	*d = (struct nrihookd){.options = options, .netns = {.own = -1}};
+	*d = (struct nrihookd){.options = options, .liveness_fd = -1, .netns = {.own = -1}};
 	if (statd_client_open(&d->statd, &role, &options->statd, err) < 0)
 		return -1;
 	if (geteuid() == 0 && daemon_user_parse(options->user, &d->user, err) < 0)
@@ -326,6 +334,8 @@ int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, st
 	d->connector = connector_start(options->nri_socket, err);
 	if (d->connector < 0)
 		return -1;
+	if (options->liveness_socket && (d->liveness_fd = liveness_open(options->liveness_socket, err)) < 0)
+		return err_wrap(err, "--liveness-socket");
 	cpus_read_nodes(options->sysfs_root, &d->numa_nodes);
 	return 0;
 }
@@ -334,6 +344,7 @@ static void on_idle(void *ctx)
 {
 	struct nrihookd *d = ctx;
 
+	listener_free(take_ptr(d->liveness));
 	sync_close(&d->sync);
 	operations_close(&d->operations);
 	runtime_close(&d->runtime);
@@ -367,6 +378,8 @@ int nrihookd_init(struct nrihookd *d, struct err *err)
 		(struct answers){.runtime = &d->runtime,
 			.log_only = str_equal(options->on_attach_failure, "log")});
 	sync_init(&d->sync, &d->operations);
+	if (d->liveness_fd >= 0)
+		d->liveness = liveness_serve(&d->loop, &d->liveness_fd);
 	daemon_init(&d->daemon, &d->loop, stop, d);
 	return 0;
 }

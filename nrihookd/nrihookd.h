@@ -7,6 +7,7 @@
 
 #include "common/base/daemon.h"
 #include "common/base/privileges.h"
+#include "nrihookd/liveness.h"
 #include "nrihookd/operations.h"
 #include "nrihookd/pod_netns.h"
 #include "nrihookd/runtime.h"
@@ -25,6 +26,8 @@ struct nrihookd_options {
 	const char *on_attach_failure;
 	const char *sandboxed_handlers;
 	bool is_without_multus;
+	const char *liveness_socket; /* NULL: none */
+	const char *probed_socket;   /* NULL: this process is the daemon */
 };
 
 struct nrihookd {
@@ -32,6 +35,8 @@ struct nrihookd {
 	const struct nrihookd_options *options;
 	struct identity user; /* of --user */
 	int connector;        /* to the child that connects to the runtime */
+	int liveness_fd;      /* until the loop serves it; -1: none */
+	struct listener *liveness;
 	uv_loop_t loop;
 	struct daemon daemon;
 	struct pod_netns netns;

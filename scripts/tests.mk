@@ -28,7 +28,8 @@ WRAP_link_move := $(call wrap,nl_link_set_name nl_link_set_number nl_link_set_ma
 	nl_link_detach_xdp nl_link_set_up nl_link_add_altname nl_link_del_altname nl_link_find nl_link_move \
 	nl_link_move_up)
 WRAP_cluster_plan := $(call wrap,nl_address_list_all node_reach_of node_pod_subnet)
-WRAP_link_routes := $(call wrap,nl_route_find nl_route_add nl_route_prepend nl_route_del nl_link_get_by_index)
+WRAP_link_routes := $(call wrap,nl_route_find nl_route_add nl_route_prepend nl_route_del nl_link_get_by_index \
+	nl_route_follow_original)
 WRAP_nl := $(call wrap,now_ms)
 WRAP_nl_vf := $(call wrap,nl_talk)
 WRAP_node_net := $(call wrap,node_addresses_list node_addresses_drain)

@@ -9,6 +9,7 @@
 set -uf
 
 RESOLVERS=/run/netclaim/resolv
+UNDEFINED=/run/netclaim/undefined # the error of each holder that has nothing to hold
 BOOT_LOOK_S=4 # a holder that waits at two looks in a row is taken out of the boot
 
 show() {
@@ -137,8 +138,33 @@ update_resolvers() {
 
 # --- the commands of the units -------------------------------------------------------------------
 
-# A container cannot change its namespace, so it gets its interfaces back in the one that it has.
+is_network() {
+	"$statctl" -o name pools 2>/dev/null | grep -qxF -- "$1"
+}
+
+# Whether the instance has a claim file, or names networks. Only statd knows the networks.
+is_defined() {
+	case $1 in *:*) return 0 ;; esac
+	if [ -e "$claim_file" ] || is_network "$1"; then
+		return 0
+	fi
+	"$statctl" pools >/dev/null 2>&1 || echo "waiting for statd, which knows whether $1 is a network"
+	until
+		"$statctl" status --wait=30 --or-unconfigured >/dev/null 2>&1
+		"$statctl" pools >/dev/null 2>&1
+	do sleep 1; done
+	is_network "$1"
+}
+
+# A container cannot change its namespace, so it gets its interfaces back in the one that it has. An undefined holder leaves
+# the namespace of its name alone. It must fail in ExecStart, or else systemd would start it again and again.
 holder_begins() {
+	name=$(instance_of "$1")
+	claim_file=$3/$name.yaml statctl=$2
+	mkdir -p "$UNDEFINED"
+	echo "there is no file $claim_file, and statctl pools lists no network $name" >"$UNDEFINED/$name"
+	is_defined "$name" || return 0
+	rm "$UNDEFINED/$name"
 	if ! is_inhabited "$1"; then
 		delete_namespace "$1"
 		ip netns add "$(instance_of "$1")" || exit
@@ -156,7 +182,7 @@ holder_ended() {
 	returns=yes
 	case "$(job_of "$1") $SERVICE_RESULT ${EXIT_STATUS-}" in
 	*restart*) ;;
-	*stop* | *exec-condition* | *" 78")
+	*stop* | *" 78")
 		returns=
 		for unit in $(dependents "$1"); do
 			unpark "$unit"
@@ -169,7 +195,7 @@ holder_ended() {
 		done
 		;;
 	esac
-	[ "$SERVICE_RESULT" != exec-condition ] || return 0 # the namespace of this name is another's
+	! rm "$UNDEFINED/$(instance_of "$1")" 2>/dev/null || return 0 # the namespace of this name is another's
 	[ -z "$returns" ] || ! is_inhabited "$1" || return 0
 	rm -f "$RESOLVERS/$(instance_of "$1")"
 	delete_namespace "$1"
@@ -251,7 +277,7 @@ watch_boot() {
 }
 
 case ${1-} in
-holder-begins) holder_begins "$2" ;;
+holder-begins) holder_begins "$2" "$3" "$4" ;;
 holder-ready) holder_ready "$2" ;;
 holder-ended) holder_ended "$2" ;;
 service-begins) service_begins "$2" ;;

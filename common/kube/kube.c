@@ -276,6 +276,11 @@ static void on_address(void *ctx, const char *addresses, const struct err *err)
 	pump(kube);
 }
 
+static bool lists_pods(const struct kube_transfer *t)
+{
+	return t->kube->node_user && str_has_suffix(t->path, "/pods");
+}
+
 void kube_transfer_start(struct kube_transfer *t)
 {
 	struct kube *kube = t->kube;
@@ -284,6 +289,7 @@ void kube_transfer_start(struct kube_transfer *t)
 	assert(!kube->closing);
 	DL_APPEND(kube->transfers, t);
 	t->state = TRANSFER_WAITING;
+	t->is_as_node = lists_pods(t) && !kube->is_node_user_refused;
 	set_timer(kube, t->deadline_ms);
 	if (!t->lines && kube->n_calls++ >= KUBE_MAX_CALLS) {
 		(void)err_set(&err, ERR_BUSY, "%d calls are waiting or under way already",
@@ -337,6 +343,19 @@ static bool try_as_newer(struct kube_transfer *t)
 	return true;
 }
 
+/* A 403. Whether it is repeated. */
+static bool try_as_other_user(struct kube_transfer *t)
+{
+	if (!lists_pods(t) || t->has_changed_user)
+		return false;
+	off_the_wire(t);
+	t->has_changed_user = true;
+	t->is_as_node = !t->is_as_node;
+	t->state = TRANSFER_WAITING;
+	pump(t->kube);
+	return true;
+}
+
 static bool has_files(const struct kube *kube)
 {
 	for (size_t i = 0; i < KUBE_FILES; i++)
@@ -363,6 +382,8 @@ static void finish(struct kube_transfer *t, CURLcode code)
 	}
 	if (t->status >= 200 && t->status <= 299) {
 		free(take_ptr(kube->denied));
+		if (lists_pods(t))
+			kube->is_node_user_refused = !t->is_as_node;
 		complete(t, NULL);
 		return;
 	}
@@ -374,6 +395,10 @@ static void finish(struct kube_transfer *t, CURLcode code)
 		if (try_as_newer(t))
 			return;
 	}
+	if (t->status == 403 && try_as_other_user(t))
+		return;
+	if (t->status == 403 && lists_pods(t))
+		(void)err_advise(&error.err, "Apply k8s/rbac.yaml, and before Kubernetes 1.36 also k8s/all-pods.yaml.");
 	complete(t, &error);
 }
 
@@ -430,6 +455,12 @@ const char *kube_certificate(const struct kube *kube)
 void kube_reread_certificates(struct kube *kube)
 {
 	kube_files_refresh(&kube->files);
+}
+
+void kube_list_pods_as_node(struct kube *kube, const char *node_name)
+{
+	free(kube->node_user);
+	kube->node_user = xasprintf("system:node:%s", node_name);
 }
 
 void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx)
@@ -501,7 +532,10 @@ struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct 
 
 static void kube_freed(uv_handle_t *handle)
 {
-	free(handle->data);
+	struct kube *kube = handle->data;
+
+	free(kube->node_user);
+	free(kube);
 }
 
 void kube_free(struct kube *kube)

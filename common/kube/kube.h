@@ -75,6 +75,10 @@ struct kube_token *kube_bearer(struct kube *kube);
 const char *kube_certificate(const struct kube *kube);
 void kube_reread_certificates(struct kube *kube);
 
+/* From now on, lists of pods are asked for in the name of this node, to which the server shows only its own (constrained
+ * impersonation, Kubernetes 1.36). If the server refuses one of the two users, the request is repeated as the other. */
+void kube_list_pods_as_node(struct kube *kube, const char *node_name);
+
 /* Has cb called whenever a call or a watch fails in a way that may affect all: no answer, 401, 403 or a server error. */
 void kube_on_trouble(struct kube *kube, void (*cb)(void *ctx), void *ctx);
 bool kube_error_is_trouble(const struct kube_error *error);

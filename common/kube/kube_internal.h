@@ -60,6 +60,8 @@ struct kube_transfer {
 	bool is_sent_in_outage; /* only its answer shows that the outage is over */
 	unsigned token_generation;
 	bool repeated;   /* after a 401 */
+	bool is_as_node; /* see kube_list_pods_as_node() */
+	bool has_changed_user; /* after a 403 */
 	char *curl_says; /* CURL_ERROR_SIZE */
 
 	/* what is answered */
@@ -147,6 +149,8 @@ struct kube {
 	struct kube_token token;
 	struct kube_files files;
 	char *denied; /* the last 401's message, until something is answered; NULL: none */
+	char *node_user; /* see kube_list_pods_as_node(); NULL: none */
+	bool is_node_user_refused; /* the last list of pods has succeeded without it */
 	bool is_outage_logged; /* until the server answers a new request with a success */
 	void (*on_trouble)(void *ctx); /* may be NULL */
 	void *trouble_ctx;

@@ -248,6 +248,8 @@ static void set_headers(CURL *easy, struct kube_transfer *t)
 	add_header(&t->headers, "Accept", t->accept);
 	if (t->kube->host)
 		add_header(&t->headers, "Host", t->kube->host);
+	if (t->is_as_node)
+		add_header(&t->headers, "Impersonate-User", t->kube->node_user);
 	if (t->body) {
 		add_header(&t->headers, "Content-Type", t->content_type);
 		/* we send it without being asked to */

@@ -420,6 +420,7 @@ static int configure(struct manager *m, const struct manager_hello_result *hello
 		type->config, hello->config, REC_LENIENT, type->section, NULL, config, err);
 
 	m->host->offers_physical = hello->offers_physical.v;
+	m->host->inherits = hello->inherits.v;
 	m->host->binds = hello->binds.v;
 	m->host->repeats = hello->repeats.v;
 	if (rc == 0)

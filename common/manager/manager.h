@@ -41,6 +41,7 @@ struct manager_host {
 	struct router_watches router_watches;
 	struct strlist noted;      /* notes of the last inventory */
 	bool offers_physical;      /* a pool offers physical functions */
+	bool inherits;             /* a pool has addressing: Inherit */
 	bool binds;                /* a pool lets functions be bound to another driver, or anew for a GUID */
 	bool repeats;              /* statd knows MANAGER_UNFINISHED; that of release 0.2.0 does not */
 	bool plans;                /* it serves `statctl plan`, and changes nothing on the host */

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/node_survey.h"
 
+#include <strings.h>
+
 #include "common/manager/node/segment.h"
+#include "common/netdev/links/nl_neighbor.h"
 
 /* Names the link of the node that has the address, if possible one in the device's network. The
  * device's own link loses its addresses when it leaves the host. */
@@ -38,6 +41,40 @@ static int find_holder(const struct manager_device *d, const char *uplink, const
 	return 0;
 }
 
+static bool is_other_with_mac(const void *device, const struct link_info *link)
+{
+	const struct manager_device *d = device;
+
+	return strcasecmp(link->mac, config_mac(d->alloc->config)) == 0 &&
+	       (d->ops->type->kinds == KIND_CHILD ||
+		       !str_equal(link->name, d->alloc->device->kernel_if_name));
+}
+
+/* An entry for one of the device's own addresses may be of the pod that it replaces; a probe decides on that. Any other entry
+ * may be old, too. So the kernel is made to verify it, and has forgotten a host that is gone before the kubelet tries again. */
+static int find_mac_holder(const struct manager_device *d, char **ret, struct err *err)
+{
+	const struct interface_options *options = config_interface(d->alloc->config);
+	cleanup_link_info struct link_info link = {0};
+	struct ip_prefix host;
+	int ifindex;
+
+	if (nl_link_find(&d->host->nl, is_other_with_mac, d, &link, err) == 0) {
+		*ret = xasprintf("the node has it on %s", link.name);
+		return 0;
+	}
+	ifindex = err->kind == ERR_NOT_FOUND ? nl_neighbor_find(&d->host->nl,
+						       config_mac(d->alloc->config), &host, err)
+					     : -1;
+	LIST_FOR_EACH (const struct address_option, own, &options->addresses)
+		if (ifindex > 0 && ip_address_equal(&own->address->prefix, &host))
+			return 0;
+	if (ifindex <= 0)
+		return ifindex;
+	*ret = xasprintf("the node knows it as that of the host %s", ip_address_text(&host).s);
+	return nl_neighbor_use(&d->host->nl, ifindex, &host, err);
+}
+
 int node_survey(void *ctx, const struct manager_device *d, const struct device_survey *request,
 	struct device_survey_result *ret, struct err *err)
 {
@@ -67,5 +104,7 @@ int node_survey(void *ctx, const struct manager_device *d, const struct device_s
 				address, ret, err) < 0)
 			return -1;
 	}
-	return 0;
+	return request->with_mac.v && config_mac(d->alloc->config)
+		       ? find_mac_holder(d, &ret->mac_holder, err)
+		       : 0;
 }

@@ -233,12 +233,25 @@ bool config_needs_advertised_router(const struct device_config *config)
 	       (has_ipv6 && !config_router(config, true));
 }
 
+/* The addresses of an address pool are unknown until they are chosen. */
+static bool has_only_ipv4(const struct device_config *config)
+{
+	const struct interface_options *options = config_interface(config);
+	const char *autoconf = strmap_get(&config->sysctl_ipv6, "autoconf");
+
+	return (options->addresses.n > 0 || options->addressing.v == ADDRESSING_DHCP) &&
+	       !config_field_with_ipv6(config) && (!autoconf || str_equal(autoconf, "0")) &&
+	       !strmap_get(&config->sysctl_ipv6, SYSCTL_ROUTE_INFO);
+}
+
+/* With sourceRoutingOnly, the kernel would put advertised routes into the main table. */
 bool config_refuses_advertisements(const struct device_config *config)
 {
 	const char *accept_ra = strmap_get(&config->sysctl_ipv6, "accept_ra");
 
-	return accept_ra ? str_equal(accept_ra, "0")
-			 : config_interface(config)->source_routing_only.v;
+	if (accept_ra)
+		return str_equal(accept_ra, "0");
+	return config_interface(config)->source_routing_only.v || has_only_ipv4(config);
 }
 
 bool config_takes_advertisements(const struct device_config *config)

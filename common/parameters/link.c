@@ -262,7 +262,8 @@ PARAMETERS_OF(interface_fields){
 		MOVED_TO("interface.addressing")),
 	OF_LINK(NULL,
 		REC_BOOL(struct interface_options, forwarding, "forwarding", REC_OPTIONAL,
-			"Short for the sysctl `forwarding` of IPv4 and IPv6. By default it is not changed."),
+			"With `true`, the pod may route packets to and from the interface. It is short for the "
+			"sysctl `forwarding` of IPv4 and IPv6. The default is `false`."),
 		MOVED_TO("interfaceSysctlIPv4.forwarding", "interfaceSysctlIPv6.forwarding")),
 	OF_LINK(NULL,
 		REC_INT(struct interface_options, arp_ignore, "arpIgnore", REC_OPTIONAL, 0, 8,
@@ -358,6 +359,14 @@ bool config_routes_by_source(const struct device_config *config)
 {
 	return config_interface(config)->source_routing.v ||
 	       config_interface(config)->source_routing_only.v;
+}
+
+bool config_forwards(const struct device_config *config)
+{
+	const char *ipv4 = config ? strmap_get(&config->sysctl_ipv4, "forwarding") : NULL,
+		   *ipv6 = config ? strmap_get(&config->sysctl_ipv6, "forwarding") : NULL;
+
+	return (ipv4 && !str_equal(ipv4, "0")) || (ipv6 && !str_equal(ipv6, "0"));
 }
 
 bool config_has_routing(const struct device_config *config)

@@ -27,6 +27,8 @@
 #define MTU_MAX            65535
 #define MAX_LINK_RULES     32
 #define MAX_LINK_NEIGHBORS 64
+#define SYSCTL_ROUTE_INFO  "accept_ra_rt_info_max_plen" /* which advertisedRoutes sets */
+#define SYSCTL_LOCALNET    "route_localnet"
 
 struct address_option {
 	struct rec_ip *address; /* "10.0.0.2/24" */
@@ -295,12 +297,14 @@ const char *config_driver(const struct device_config *config);
 bool config_has_addresses(const struct device_config *config);
 /* Whether such a link may also get addresses or a router from router advertisements. */
 bool config_takes_advertisements(const struct device_config *config);
-/* Whether its sysctl accept_ra is 0. config must not be NULL. */
+/* Whether its sysctl accept_ra is 0, which is the default for a link with only IPv4. config must not be NULL. */
 bool config_refuses_advertisements(const struct device_config *config);
 /* The first field that sets IPv6 addresses, routes, neighbors or addrGenMode, or NULL. Sysctls do not count. */
 const char *config_field_with_ipv6(const struct device_config *c);
 /* False if mtu is not set. */
 bool mtu_is_below_ipv6(struct rec_int mtu);
+/* Whether the sysctl forwarding is turned on in a family. */
+bool config_forwards(const struct device_config *config);
 /* Whether the link has addresses or routes. */
 bool config_has_routing(const struct device_config *config);
 /* Whether the link has a routing table of its own, by sourceRouting or sourceRoutingOnly. */

@@ -158,19 +158,30 @@ static bool is_in_interface(const struct parameter *outer, const struct paramete
 	return row && row != outer && outer->field.sub == &rec_interface_options;
 }
 
+/* The record that has the rows below outer, or one without a set field. */
+static const void *record_below(
+	const struct parameter *outer, const struct device_config *config, const void *none)
+{
+	const void *record = *(void *const *)((const char *)config + outer->field.offset);
+
+	return record ? record : none;
+}
+
 bool parameter_is_equal(
 	const struct device_config *a, const struct device_config *b, const char *path)
 {
 	const struct parameter *outer, *row = parameter_find(path, &outer);
 	const struct rec_desc one = table_of_row(row);
 	const char *key = strchr(path, '.');
+	cleanup_free void *none = NULL;
 
 	if (outer && key && outer->field.type == REC_TYPE_STRMAP)
 		return str_equal(strmap_get(rec_below(&outer->field, a), key + 1),
 			strmap_get(rec_below(&outer->field, b), key + 1));
-	if (is_in_interface(outer, row))
-		return rec_equal(&one, config_interface(a), config_interface(b));
-	return !row || row != outer || rec_equal(&one, a, b);
+	if (!row || row == outer)
+		return !row || rec_equal(&one, a, b);
+	none = xcalloc(1, outer->field.sub->size);
+	return rec_equal(&one, record_below(outer, a, none), record_below(outer, b, none));
 }
 
 static void drop_key(struct strmap *map, const char *key)

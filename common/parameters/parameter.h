@@ -120,10 +120,9 @@ void parameter_add_main(struct strlist *to, const char *path);
 /* The same of all that config sets. An empty list counts: it replaces that of the class. */
 void parameters_list(const struct device_config *config, struct strlist *to);
 
-/* For a path with one name, or below `interface` or a map. Other paths are ignored. */
 bool parameter_is_equal(
 	const struct device_config *a, const struct device_config *b, const char *path);
-/* Frees and unsets the parameter. */
+/* Frees and unsets a parameter with one name, or below `interface` or a map. Other paths are ignored. */
 void parameter_drop(struct device_config *config, const char *path);
 
 /* Parameters that borrow from others. */

@@ -85,8 +85,8 @@ bool route_is_ipv6(const struct route_option *route)
 PARTS_OF(rule_fields){
 	PARAMETER_PART(" $",
 		REC_INT(struct rule_option, priority, "priority", REC_OPTIONAL, 0, 32765,
-			"Rules with a lower number come first. With 0, the default, the rule has the next "
-			"free priority before the rule of the main table.")),
+			"Rules with a lower number come first. With 0, the default, the rule has the "
+			"priority 32765, and the rules apply in the order of their list.")),
 	PARAMETER_PART(" from $",
 		REC_IP(struct rule_option, source, "source", REC_OPTIONAL, MAX_ADDRESS_TEXT,
 			check_ip_subnet,

@@ -184,7 +184,13 @@ RECORD(rec_udp_answers, struct udp_answers, "UDP answers", NULL,
 	REC_INT(struct udp_answers, revision, "revision", REC_OPTIONAL, 0, MAX_ANY_INT,
 		"of a pod's allocations, the one with the highest revision has the valid field direct"),
 	REC_BOOL(struct udp_answers, is_due, "due", REC_OPTIONAL,
-		"the rules in the sandbox may differ from this list"));
+		"the rules in the sandbox may differ from this list"),
+	REC_INT(struct udp_answers, fence, "fence", REC_OPTIONAL, FENCE_NONE, FENCE_ALL,
+		"1: the link forwards nothing; 2: it also takes nothing for the addresses of eth0"),
+	REC_STRLIST(struct udp_answers, not_forwarding, "notForwarding", REC_OPTIONAL, MAX_FENCED_LINKS,
+		check_kernel_if_name, "links that forward nothing"),
+	REC_STRLIST(struct udp_answers, not_for_eth0, "notForEth0", REC_OPTIONAL, MAX_FENCED_LINKS,
+		check_kernel_if_name, "links that take nothing for the addresses of eth0"));
 
 #define DEVICE_ROW_CILIUM                                                                                  \
 	REC_STR(struct device_row, name, "Name", REC_REQUIRED, MAX_LABEL, NULL,                            \

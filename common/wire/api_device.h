@@ -186,6 +186,13 @@ extern const struct rec_desc rec_row_filter;
 /* The addresses of a pod from which a UDP server answers only with the help of netnsd/tables/answer_table.c. */
 #define MAX_ANSWER_ADDRESSES                                                                   \
 	48 /* one nftables rule compares them all, and its length is limited */
+#define MAX_FENCED_LINKS 256 /* as many as a pod can have devices */
+/* What netnsd/tables/fence_table.c drops for a link. */
+enum fence {
+	FENCE_NONE,
+	FENCE_FORWARDING,
+	FENCE_ALL, /* also packets for the addresses of eth0 */
+};
 struct udp_answers {
 	struct strlist addresses;
 	struct strmap
@@ -195,6 +202,9 @@ struct udp_answers {
 		revision; /* in an allocation: of a pod's rows, the one with the highest has the valid `direct` */
 	struct rec_bool
 		is_due; /* in an allocation: netnsd has not confirmed these addresses yet */
+	/* In an allocation: enum fence. It is set once the link has got its sysctls. */
+	struct rec_int fence;
+	struct strlist not_forwarding, not_for_eth0; /* in a request: the links with a fence */
 };
 extern const struct rec_desc rec_udp_answers;
 

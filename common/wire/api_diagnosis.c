@@ -272,6 +272,8 @@ RECORD(rec_look_findings, struct look_findings, "look findings", NULL, "the resu
 		"one of the addresses is not on the link"),
 	REC_BOOL(struct look_findings, lacks_table, "lacksTable", REC_OPTIONAL,
 		"one of the tables is missing"),
+	REC_BOOL(struct look_findings, has_old_copy, "oldCopy", REC_OPTIONAL,
+		"a route of eth0 has changed since netclaim has copied it"),
 	REC_RECS(struct look_findings, next_hops, "nextHops", REC_OPTIONAL, MAX_NEXT_HOPS,
 		struct next_hop, &rec_next_hop,
 		"those that the kernel has confirmed, or has asked in vain"));

@@ -139,7 +139,7 @@ struct netns_look {
 };
 struct look_findings {
 	struct rec_bool is_up, has_carrier, is_port, has_xdp, can_ask;
-	struct rec_bool lacks_address, lacks_table;
+	struct rec_bool lacks_address, lacks_table, has_old_copy;
 	struct next_hops next_hops;
 };
 

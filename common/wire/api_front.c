@@ -70,6 +70,8 @@ static RECORD(rec_prepared_device, struct prepared_device, "prepared device", NU
 		&rec_multus_device, "how Multus finds it, if that attaches it"),
 	REC_BOOL(struct prepared_device, monitor, "monitor", REC_OPTIONAL,
 		"the claim only sees it, by adminAccess"),
+	REC_BOOL(struct prepared_device, awaits_attach, "awaitsAttach", REC_OPTIONAL,
+		"no container may start yet, because netclaim has not attached it"),
 	REC_SUB(struct prepared_device, access, "access", REC_OPTIONAL, struct device_access,
 		&rec_device_access, "what its containers get of it"));
 

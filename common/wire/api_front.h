@@ -39,6 +39,7 @@ struct prepared_device {
 	struct packed *attributes;
 	struct multus_device *multus; /* NULL: netclaim attaches it */
 	struct rec_bool monitor;      /* the claim only sees it: there is nothing to attach */
+	struct rec_bool awaits_attach;
 	struct device_access *access; /* NULL: its containers get only the metadata file */
 };
 struct claim_prepare_result {

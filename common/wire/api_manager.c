@@ -36,6 +36,8 @@ RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NU
 		"its section of deviceManagerConfigs"),
 	REC_BOOL(struct manager_hello_result, offers_physical, "offersPhysicalFunctions",
 		REC_OPTIONAL, "whether a pool offers physical functions"),
+	REC_BOOL(struct manager_hello_result, inherits, "inheritsAddresses", REC_OPTIONAL,
+		"whether a pool gives pods the addresses that their devices have on the host"),
 	REC_BOOL(struct manager_hello_result, binds, "bindsFunctions", REC_OPTIONAL,
 		"whether a pool lets functions be bound to another driver, or anew"),
 	REC_BOOL(struct manager_hello_result, repeats, "repeats", REC_OPTIONAL,
@@ -197,6 +199,9 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 	REC_STRLIST(struct device_attach, service_addresses, "serviceAddresses", REC_OPTIONAL,
 		MAX_SERVICE_SPANS, NULL,
 		"spans of load balancer and external addresses, which the pod keeps reaching by its own interface"),
+	REC_STRLIST(struct device_attach, node_addresses, "nodeAddresses", REC_OPTIONAL,
+		MAX_SERVICE_SPANS, NULL,
+		"spans of the nodes and the API server, which no link without RDMA takes from the pod's own interface"),
 	REC_BOOL(struct device_attach, lacks_services, "lacksServices", REC_OPTIONAL,
 		"the subnets of Services are not known yet, so no rule is removed"),
 	REC_BOOL(struct device_attach, in_place, "inPlace", REC_OPTIONAL,
@@ -311,7 +316,9 @@ RECORD(rec_device_survey, struct device_survey, "survey", NULL,
 	REC_SUB(struct device_survey, allocation, "allocation", REC_REQUIRED,
 		struct device_alloc, &rec_device_alloc, "with the addresses that it is to get"),
 	REC_INT(struct device_survey, hash, "hash", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"of the last answer"));
+		"of the last answer"),
+	REC_BOOL(struct device_survey, with_mac, "withMAC", REC_OPTIONAL,
+		"also looks for its MAC address among the node's links and neighbors"));
 
 RECORD(rec_device_survey_result, struct device_survey_result, "node's network", NULL,
 	"answer to device.survey",
@@ -328,7 +335,9 @@ RECORD(rec_device_survey_result, struct device_survey_result, "node's network", 
 		"address of the device -> link of the node that has it"),
 	REC_STRLIST(struct device_survey_result, shared, "shared", REC_OPTIONAL,
 		MAX_LINK_ADDRESSES, check_ip_prefix,
-		"the addresses whose holder is in the device's network"));
+		"the addresses whose holder is in the device's network"),
+	REC_STR(struct device_survey_result, mac_holder, "macHolder", REC_OPTIONAL, 128, NULL,
+		"who has the MAC address, as a clause"));
 
 RECORD(rec_device_ask, struct device_ask, "question", NULL,
 	"one round of ARP and neighbor discovery",

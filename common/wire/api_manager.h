@@ -34,6 +34,7 @@ struct manager_hello {
 struct manager_hello_result {
 	json_t *config; /* the manager's section of deviceManagerConfigs; {} for the others */
 	struct rec_bool offers_physical; /* a pool offers physical functions */
+	struct rec_bool inherits;        /* a pool has addressing: Inherit */
 	struct rec_bool
 		binds; /* a pool lets functions be bound to another driver, or anew for a GUID */
 	struct rec_bool repeats;     /* statd repeats a call whose answer is unfinished */
@@ -141,6 +142,7 @@ struct device_attach {
 	struct strlist
 		service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
 	struct rec_bool has_nodes; /* service_addresses includes the nodes and the API server */
+	struct strlist node_addresses; /* otherwise these have them, for links without RDMA */
 	/* Of a detach that the adapter refuses for the moment. true: the answer is unfinished; false: it fails; unset: the
 	 * manager waits by itself. */
 	struct rec_bool is_repeated;
@@ -224,6 +226,7 @@ struct device_probe_result {
 struct device_survey {
 	struct device_alloc *allocation;
 	struct rec_int hash; /* of the last answer of any manager */
+	struct rec_bool with_mac;
 };
 struct device_survey_result {
 	struct rec_int hash;
@@ -233,6 +236,7 @@ struct device_survey_result {
 	struct strlist near;   /* those in a subnet of the node */
 	struct strmap holders; /* address -> link of the node that has it */
 	struct strlist shared; /* those whose holder is in the device's network */
+	char *mac_holder; /* with_mac: who has the allocation's MAC address, as a clause; NULL: none is known */
 };
 
 /* One round of asking whether other hosts have addresses. It returns the answers to the rounds before it. */

@@ -40,7 +40,9 @@ RECORD(rec_netns_sysctl, struct netns_sysctl, "settings", NULL, "sysctls of one 
 	REC_STR(struct netns_sysctl, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the namespace"),
 	REC_RECS(struct netns_sysctl, settings, "settings", REC_REQUIRED, 0,
-		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"));
+		struct sysctl_setting, &rec_sysctl_setting, "applied in this order"),
+	REC_BOOL(struct netns_sysctl, stops_ipv6_forwarding, "stopsIPv6Forwarding",
+		REC_OPTIONAL, "also sets net.ipv6.conf.all.forwarding to 0"));
 
 const char *const drop_cause_names[] = {
 	[DROP_INGRESS] = "ingress",
@@ -106,7 +108,9 @@ RECORD(rec_netns_verify, struct netns_verify, "expected tables", NULL,
 	LINK_NAME(
 		struct netns_verify, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"),
 	REC_BOOL(struct netns_verify, answers, "answers", REC_OPTIONAL,
-		"the table of netns.answers"));
+		"the table of netns.answers"),
+	REC_BOOL(struct netns_verify, fence, "fence", REC_OPTIONAL,
+		"the table for notForwarding of netns.answers"));
 
 #define DROPS(cause, name, doc)                                                                \
 	REC_INT(struct drops, v[cause], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)

@@ -26,6 +26,7 @@ struct netns_rdma {
 struct netns_sysctl {
 	const char *if_name;
 	struct REC_LIST(struct sysctl_setting) settings;
+	struct rec_bool stops_ipv6_forwarding; /* in the whole namespace */
 };
 
 #define NETNS_MAX_SOURCES 512 /* of a link, its proxies and its siblings */
@@ -57,7 +58,7 @@ struct netns_drops {
 };
 struct netns_verify {
 	const char *filter, *guard; /* as above */
-	struct rec_bool answers;
+	struct rec_bool answers, fence;
 };
 
 struct netns_count {

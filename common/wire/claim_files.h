@@ -18,6 +18,10 @@
 #define CLAIM_FILES_NAME  "metadata.json"
 #define CLAIM_FILES_UNATTACHED_NAME "devices.json"
 #define CLAIM_FILES_MEMLOCK ".memlock-"
+/* A gate is a mount without which no container starts, at the metadata file's path with this suffix and a number. Its source is
+ * in this directory, which the runtime reads in the container's network namespace. */
+#define CLAIM_FILES_GATE     ".gate-"
+#define CLAIM_FILES_GATE_DIR "/proc/sys/net/ipv4/conf/"
 
 /* The directory's name; the caller's. */
 char *claim_files_dir(const char *namespace, const char *name, const char *uid);

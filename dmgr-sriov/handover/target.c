@@ -150,7 +150,9 @@ static int check_unused(const struct target *t, struct err *err)
 		return t->state->link
 			       ? 0
 			       : physical_check_unused(t->s, t->state->addr, &t->link, err);
-	return target_check_link_unused(t, &t->link, err);
+	if (target_check_link_unused(t, &t->link, err) < 0)
+		return -1;
+	return is_physical ? nics_check_addresses(t->s, t->state->addr, &t->link, err) : 0;
 }
 
 int target_check(const struct target *t, struct err *err)

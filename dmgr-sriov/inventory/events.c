@@ -66,7 +66,7 @@ static bool use_changes(const struct sriov *s, const struct link_report *report)
 		if (held_by_claim(s, vf->addr)) /* a lost one may wait for that */
 			return s->host.suspects.unwell.n > 0;
 		return vf->is_used || report->has_master || report->lost_address ||
-		       pci_has_upper(s->sys_fd, vf->addr);
+		       report->has_new_address || pci_has_upper(s->sys_fd, vf->addr);
 	}
 	return false;
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/inventory/nics.h"
 
+#include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "common/record/pattern.h"
@@ -72,6 +73,37 @@ void nics_select(struct sriov *s, struct pci_scan *scan)
 		else
 			free(scan->vfs[i].why);
 	scan->n_vfs = n;
+}
+
+static bool is_named_exactly(
+	const struct sriov *s, const char *addr, const struct link_info *link)
+{
+	for (size_t i = 0; i < s->config.nics.n; i++) {
+		const char *entry = s->config.nics.v[i];
+
+		if (!pattern_has_wildcard(entry) &&
+			(pattern_matches(entry, addr) || pattern_matches_link(entry, link->name,
+								 &link->altnames, link->mac)))
+			return true;
+	}
+	return false;
+}
+
+int nics_check_addresses(
+	struct sriov *s, const char *addr, const struct link_info *link, struct err *err)
+{
+	cleanup_address_list struct address_list own = {0};
+
+	if (s->host.inherits || !link->up || is_named_exactly(s, addr, link))
+		return 0;
+	if (nl_address_list_all(&s->host.nl, link->ifindex, &own, err) < 0)
+		return -1;
+	LIST_FOR_EACH (const struct link_address, a, &own)
+		if (a->scope < RT_SCOPE_LINK)
+			return err_set(err, ERR_CONFLICT,
+				"the node uses it: it has the address %s; to offer it all the same, name exactly this NIC",
+				ip_prefix_text(&a->local).s);
+	return 0;
 }
 
 /* A pattern or an address may be that of an adapter which is plugged in later. */

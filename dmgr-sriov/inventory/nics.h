@@ -13,6 +13,10 @@
 enum pci_scope nics_scope(const struct sriov *s);
 /* Removes the physical functions that are not to be offered from such a scan, and sets is_named of the others. */
 void nics_select(struct sriov *s, struct pci_scan *scan);
+/* ERR_CONFLICT if the node has an IP address on the link of this NIC or physical function. That is no obstacle if `nics` names
+ * exactly this adapter, or if a pool hands such addresses to pods. */
+int nics_check_addresses(
+	struct sriov *s, const char *addr, const struct link_info *link, struct err *err);
 /* Adds a note for each entry of `nics` that names nothing in s->scan. */
 void nics_note_missing(struct sriov *s, struct device_list *to);
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * A pool may take a physical function by mistake, and one mistake must not cut the node off. A link with
- * addresses may be claimed: they are restored.
+ * A pool may take a physical function by mistake, and one mistake must not cut the node off.
  *
  * Root in a pod that has the link of a physical function can set the ports of all its virtual functions. No claim
  * has one of these meanwhile, and the next one must not find them in a VLAN of that pod. Those that a claim has
@@ -17,6 +16,7 @@
 #include "dmgr-sriov/inventory/uplinks.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"
+#include "dmgr-sriov/inventory/nics.h"
 #include "dmgr-sriov/state/held.h"
 
 /* The virtual functions of a physical function, and its link. */
@@ -93,6 +93,8 @@ int physical_check_unused(
 		rc = nl_link_find_all(&s->host.nl, is_of_port, &port, &port.links, err);
 	if (rc == 0)
 		rc = check_port(s, &port, err);
+	if (rc == 0)
+		rc = nics_check_addresses(s, pf_addr, link, err);
 	link_list_fini(&port.links);
 	pci_scan_fini(&own);
 	return rc;

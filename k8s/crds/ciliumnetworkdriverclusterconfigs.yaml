@@ -507,7 +507,7 @@ spec:
                           maximum: 65536
                         conflictDetection:
                           description: Whether netclaim asks other hosts for an address before a pod gets it. By
-                            default it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
+                            default it asks for each address. With `true`, the pod also waits for a carrier.
                           type: boolean
                         dhcp:
                           description: 'Instead of `ranges`: addresses come from a DHCP server in the device''s
@@ -1074,7 +1074,7 @@ spec:
                           type: boolean
                         conflictDetection:
                           description: Whether netclaim asks other hosts for an address before a pod gets it. By
-                            default it asks for addresses from DHCP, of StatefulSets, and in a subnet of the node.
+                            default it asks for each address. With `true`, the pod also waits for a carrier.
                           type: boolean
                         count:
                           description: The number of devices on a node, by default 64. For `sriov` and `infiniband`
@@ -1388,8 +1388,8 @@ spec:
                             a NetworkAttachmentDefinition names it in its annotation `k8s.v1.cni.cncf.io/resourceName`.'
                           type: string
                         routerAdvertisements:
-                          description: With `false`, the network's pods take no IPv6 address or route from router
-                            advertisements. The default is `true`.
+                          description: Whether the network's pods take IPv6 router advertisements. By default they
+                            do, unless they have only IPv4 addresses.
                           type: boolean
                         routes:
                           description: The routes of pods whose claims have no `routes` of their own.
@@ -1479,9 +1479,9 @@ spec:
                     maxItems: 256
                     x-kubernetes-list-type: atomic
                   nodesViaEth0:
-                    description: With `true`, pods reach all Nodes and the API server through eth0, even if a claimed
-                      interface's subnet or routes cover their addresses. It needs netclaim's operator. The default
-                      is `false`.
+                    description: Whether pods reach all Nodes and the API server through eth0, even if a claimed
+                      interface's subnet or routes cover their addresses. It needs netclaim's operator. By default
+                      they do, except by an interface with RDMA.
                     type: boolean
                   pools:
                     description: 'The logical pools in which devices are offered. A device belongs to the first

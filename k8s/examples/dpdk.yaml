@@ -14,6 +14,7 @@ spec:
       type: sriov
       parent: ens2f0
       count: 8
+      vlan: 42
       resourceName: example.com/dpdk # names the variable PCIDEVICE_EXAMPLE_COM_DPDK
       memlockLimit: 2Gi
       parameters:
@@ -47,13 +48,6 @@ spec:
         - name: vf
           exactly:
             deviceClassName: dpdk.networkdriver.cilium.io
-      config:
-        - requests:
-            - vf
-          opaque:
-            driver: networkdriver.cilium.io
-            parameters:
-              vlan: 42
 ---
 apiVersion: v1
 kind: Pod

@@ -5,9 +5,13 @@ Gives absent values their defaults, and prints nothing. Helm removes the default
 Two empty keys have a meaning instead: a manager without a value is off, and image.architectures then selects all nodes.
 */}}
 {{- define "netclaim.defaults" }}
-{{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" false "parametersPolicy" false
+{{- $defaults := dict "driverName" "networkdriver.cilium.io" "kubeletDir" "/var/lib/kubelet" "onePodPolicy" true "parametersPolicy" false
   "image" (dict "architectures" (list "amd64" "arm64")) "managers" (dict "dummy" true "sriov" true "rxqueue" true "macvlan" true) }}
 {{- $_ := set $defaults "probesFromPods" (not (.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- $_ := set $defaults "listAllPods" (semverCompare "<1.36.0-0" .Capabilities.KubeVersion.Version) }}
+{{- range (lookup "rbac.authorization.k8s.io/v1" "ClusterRole" "" "netclaim").rules }}
+{{- if and (has "pods" .resources) (has "list" .verbs) }}{{ $_ := set $defaults "listAllPods" true }}{{ end }}
+{{- end }}
 {{- $_ := set $defaults "networkReaders" (ternary (list) (list "system:authenticated") (contains "-gke." .Capabilities.KubeVersion.Version)) }}
 {{- range list "nodeConfig" "namespace" "ipamCni" "ipamDhcp" "operator" "names" "multusAnnotation" "monitoring" "resources" "extraArgs" }}
 {{- $_ := set $defaults . dict }}

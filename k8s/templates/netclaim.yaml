@@ -24,6 +24,9 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 {{- if and .Values.multusAnnotation.enabled (not .Values.multusAnnotation.besideMultus) }}
 {{- $_ := set $values.extraArgs "nrihookd" (append (.Values.extraArgs.nrihookd | default list) "--without-multus") }}
 {{- end }}
+{{- if has "--on-attach-failure=log" ($values.extraArgs.nrihookd | default list) }}
+{{- $_ := set $values.extraArgs "draplugind" (prepend ($values.extraArgs.draplugind | default list) "--on-attach-failure=log") }}
+{{- end }}
 {{- if $needs.multusPods }}
 {{- $_ := set $values.extraArgs "operatord" (append (.Values.extraArgs.operatord | default list) "--multus-pods") }}
 {{- if and .Values.multusAnnotation.enabled (not .Values.multusAnnotation.besideMultus) }}
@@ -51,7 +54,7 @@ metadata:
     pod-security.kubernetes.io/enforce: privileged # the daemons use the network and directories of the node
 ---
 {{- end }}
-{{- range $name := list "rbac" "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "operator/multus-pods" "" (not (empty $needs.multusPods))) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
+{{- range $name := list "rbac" (ternary "all-pods" "" .Values.listAllPods) "admission" (ternary "" "priority-quota" (eq $namespace "kube-system")) (ternary "one-pod" "" .Values.onePodPolicy) (ternary "parameters" "" .Values.parametersPolicy) (ternary "operator/operator" "" $needs.operator) (ternary "operator/multus-pods" "" (not (empty $needs.multusPods))) (ternary "names/names" "" .Values.names.enabled) (ternary "network-status/network-status" "" (and .Values.multusAnnotation.enabled .Values.multusAnnotation.networkStatus)) "daemonset" | compact }}
 {{- $text := $.Files.Get (printf "%s.yaml" $name) }}
 {{- $image := printf "%s:%s" $.Values.image.repository ($.Values.image.tag | default (include "netclaim.version" $)) }}
 {{- $text = $text | replace "kube-system" $namespace | replace "networkdriver.cilium.io" $.Values.driverName }}

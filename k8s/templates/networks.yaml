@@ -9,7 +9,7 @@
 {{- if and $definition .Values.networks (not (contains "\"networks\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
-{{- if and $definition .Values.nodeConfig.nodesViaEth0 (not (contains "\"nodesViaEth0\":" (toJson $definition.spec))) }}
+{{- if and $definition (hasKey (.Values.nodeConfig | default dict) "nodesViaEth0") (not (contains "\"nodesViaEth0\":" (toJson $definition.spec))) }}
 {{- fail "the cluster's CRDs would drop nodesViaEth0: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
 {{- /* Routes have had an mtu for longer, so a search for the name would not do. */}}

@@ -2,6 +2,8 @@
 #include "netnsd/inspect/look.h"
 
 #include "common/netdev/links/nl_neighbor.h"
+#include "common/netdev/links/nl_route.h"
+#include "common/netdev/links/pod_marks.h"
 #include "netnsd/tables/tables.h"
 
 struct looking {
@@ -62,6 +64,22 @@ static int read_next_hops(struct looking *l, struct err *err)
 	return 0;
 }
 
+/* Cilium changes the MTU of eth0's routes in running pods, but only in the main table. */
+static bool has_old_copy(struct looking *l)
+{
+	cleanup_route_list struct route_list copies = {};
+	struct err ignored; /* the pod may have no such table */
+
+	for (int v6 = 0; v6 <= 1; v6++)
+		(void)nl_route_find(&l->nl,
+			&(struct route_filter){v6 ? AF_INET6 : AF_INET, .table = CLUSTER_TABLE},
+			&copies, &ignored);
+	LIST_FOR_EACH (struct link_route, copy, &copies)
+		if (nl_route_follow_original(&l->nl, copy))
+			return true;
+	return false;
+}
+
 int look(const void *ctx, void *result, struct err *err)
 {
 	const struct netns_look *r = ctx;
@@ -73,6 +91,8 @@ int look(const void *ctx, void *result, struct err *err)
 	if (r->tables && tables_verify(r->tables, NULL, &of_tables) < 0 &&
 		of_tables.kind == ERR_NOT_FOUND)
 		l.found->lacks_table = known(true);
+	if (has_old_copy(&l))
+		l.found->has_old_copy = known(true);
 	l.found->can_ask =
 		known(l.link.up && l.found->has_carrier.v && !(l.link.flags & IFF_NOARP));
 	return l.found->can_ask.v ? read_next_hops(&l, err) : 0;

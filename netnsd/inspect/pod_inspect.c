@@ -80,10 +80,13 @@ static void compare_tables(
 	compare_table(present, filter_table_set, r->filter, to);
 	compare_table(present, guard_table_set, r->guard, to);
 	compare_table(present, answer_table_set, r->answers, to);
+	compare_table(present, fence_table_set, r->answers, to);
 	if (!r->kept)
 		return;
 	expect_kept_table(present, NFPROTO_INET, r->kept->filter, &to->differences);
 	expect_kept_table(present, NFPROTO_NETDEV, r->kept->guard, &to->differences);
+	expect_kept_table(
+		present, NFPROTO_INET, r->kept->fence.v ? FENCE_TABLE : NULL, &to->differences);
 	if (r->kept->answers.v)
 		(void)ruleset_expect_table(present,
 			&(struct object_name){NFPROTO_INET, "netclaim", "netclaim"},

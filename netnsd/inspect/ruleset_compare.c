@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "netnsd/tables/tables.h"
+
 /* The kernel leaves out some numbers that are 0, and ends each text with a NUL, which libnftnl does not always do. */
 static bool has_value(const struct nlattr *present, const struct nlattr *wanted)
 {
@@ -82,6 +84,14 @@ static void compare_chain(
 		}
 }
 
+static const char *purpose_of(const char *table)
+{
+	if (str_equal(table, "netclaim"))
+		return "gives UDP answers the right source, and keeps answers out of a VPN's tunnel";
+	return str_equal(table, "netclaim-" FENCE_TABLE) ? "keeps the pod from being a router"
+							 : "filters the interface's packets";
+}
+
 bool ruleset_expect_table(
 	const struct ruleset *present, const struct object_name *table, struct differences *to)
 {
@@ -92,9 +102,7 @@ bool ruleset_expect_table(
 			"the pod %s netclaim's nftables table '%s %s', which %s",
 			found ? "has switched off" : "lacks",
 			ruleset_family_name(table->family), table->table,
-			str_equal(table->table, "netclaim")
-				? "gives UDP answers the right source, and keeps answers out of a VPN's tunnel"
-				: "filters the interface's packets");
+			purpose_of(table->table));
 	return found && !found->is_dormant;
 }
 

@@ -15,6 +15,8 @@
 #include <string.h>
 #include <sys/syscall.h>
 
+#include "common/netdev/links/pod_marks.h"
+
 #define MAX_TICK_MS 10 /* the kernel rounds the times of neighbors to its clock */
 
 /* below net */
@@ -113,20 +115,20 @@ static int read_setting(const struct sysctl_job *job, const char *if_name,
 }
 
 /* Only the node's first namespace has neigh/default. The loopback interface got its values from there. */
-static int write_setting(
-	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
+static int write_setting(const struct sysctl_job *job, const char *if_name,
+	const struct sysctl_setting *s, struct err *err)
 {
 	const char *model = s->family.v >= SYSCTL_NEIGH_IPV4 ? "lo" : "default";
 	char present[VALUE_SIZE], initial[VALUE_SIZE];
 	const char *value = s->value ? s->value : initial;
 	cleanup_close int fd = -1;
 
-	if (read_setting(job, job->sysctls->if_name, s, present, err) < 0 ||
+	if (read_setting(job, if_name, s, present, err) < 0 ||
 		(!s->value && read_setting(job, model, s, initial, err) < 0))
 		return -1;
 	if (equal_trimmed(present, value))
 		return 0;
-	fd = open_setting(job, job->sysctls->if_name, s, O_WRONLY, err);
+	fd = open_setting(job, if_name, s, O_WRONLY, err);
 	if (fd < 0)
 		return -1;
 	if (write(fd, value, strlen(value)) < 0)
@@ -147,12 +149,42 @@ static int refuse_setting(
 	return err_advise(err, CURE_OF_SETTING);
 }
 
+/* An interface routes 127.0.0.0/8 if its own value or that of "all" is 1. So the value moves from "all" to eth0. */
+static int confine_localnet(
+	const struct sysctl_job *job, const struct sysctl_setting *off, struct err *err)
+{
+	struct sysctl_setting kept = *off;
+	char of_all[VALUE_SIZE];
+
+	if (read_setting(job, "all", off, of_all, err) < 0)
+		return -1;
+	if (equal_trimmed(of_all, "0"))
+		return 0;
+	kept.value = of_all;
+	if (write_setting(job, POD_OWN_LINK, &kept, err) < 0 && err->sys != ENOENT)
+		return -1;
+	return write_setting(job, "all", off, err);
+}
+
+static int apply_setting(
+	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
+{
+	if (s->family.v == SYSCTL_IPV4 && str_equal(s->leaf, SYSCTL_LOCALNET) &&
+		str_equal(s->value, "0") && confine_localnet(job, s, err) < 0)
+		return -1;
+	return write_setting(job, job->sysctls->if_name, s, err);
+}
+
 int sysctls_write(const void *ctx, void *result UNUSED, struct err *err)
 {
+	const struct sysctl_setting forwarding = {{SYSCTL_IPV6, true}, "forwarding", "0", {0}};
 	const struct sysctl_job *job = ctx;
 
+	if (job->sysctls->stops_ipv6_forwarding.v &&
+		write_setting(job, "all", &forwarding, err) < 0 && err->sys != ENOENT)
+		return err_wrap(err, "net.ipv6.conf.all.forwarding");
 	LIST_FOR_EACH (const struct sysctl_setting, s, &job->sysctls->settings)
-		if (write_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
+		if (apply_setting(job, s, err) < 0 && !(s->if_present.v && err->sys == ENOENT))
 			return refuse_setting(job, s, err);
 	return 0;
 }

@@ -27,10 +27,6 @@
 #include "netnsd/tables/answer_takeover.h"
 #include "netnsd/tables/tables.h"
 
-/* Priorities: linux/netfilter_ipv4.h. Connection tracking must see the new source, if a filter uses it. */
-#define AFTER_FILTERS    200
-#define BEFORE_CONNTRACK (-350)
-
 #define CORRECTED ANSWER_TABLE_CHAIN
 
 enum sockets { WILDCARD_SOCKETS, ALL_SOCKETS };
@@ -180,6 +176,7 @@ static void add_rules(struct answer_rules *r, const struct strmap *links, enum s
 	r->families[1] = (struct answer_family){.is_v6 = true};
 	nft_add_table(r->nft);
 	nft_add_hook(r->nft, ARRIVING, NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
+	/* connection tracking must see the new source, if a filter uses it */
 	nft_add_route_hook(r->nft, LEAVING, BEFORE_CONNTRACK);
 	accept_loopback(r->nft, ARRIVING, NFT_META_IIF);
 	accept_loopback(r->nft, LEAVING, NFT_META_OIF);

@@ -10,6 +10,10 @@
 #include "common/wire/api_netns.h"
 #include "netnsd/kernel/inquiry.h"
 
+/* Priorities of chains: linux/netfilter_ipv4.h. */
+#define BEFORE_CONNTRACK (-350)
+#define AFTER_FILTERS    200
+
 /* Family inet: which connections are allowed. The request is a struct netns_filter. The links need
  * not exist yet. */
 inquiry_job filter_table_set;
@@ -36,5 +40,9 @@ inquiry_job answer_table_set;
 #define ANSWER_TABLE_CHAIN "corrected"
 /* The name of the set of the clients that have called this address. The caller frees it. */
 char *answer_set_name(const char *address);
+/* Family inet, for all devices of the pod: what its links must not forward or take. The request is a struct udp_answers. */
+inquiry_job fence_table_set;
+/* It stands in that table's name in place of a link, and is too long for one. */
+#define FENCE_TABLE "pod-is-no-router"
 /* For a struct netns_verify. ERR_NOT_FOUND: a table is missing. ERR_CONFLICT: one has the rules of an earlier release. */
 inquiry_job tables_verify;

@@ -38,10 +38,11 @@ static bool has_link(const char *if_name)
 int tables_verify(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct netns_verify *r = request;
-	struct nft filter, guard, answers;
+	struct nft filter, guard, answers, fence;
 
 	if ((r->filter && expect_table(&filter, NFPROTO_INET, r->filter, err) < 0) ||
 		(r->guard && expect_table(&guard, NFPROTO_NETDEV, r->guard, err) < 0) ||
+		(r->fence.v && expect_table(&fence, NFPROTO_INET, FENCE_TABLE, err) < 0) ||
 		(r->answers.v && expect_table(&answers, NFPROTO_INET, NULL, err) < 0))
 		return -1;
 	/* the tables cannot be set again for a link that the pod has renamed, so they stay as they are */

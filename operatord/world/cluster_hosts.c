@@ -81,9 +81,20 @@ static bool add_hosts(const struct cluster_hosts *h, size_t room, struct ip_set 
 	return false;
 }
 
-void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_services)
+/* Returns its hash. */
+static uint64_t set_annotation(char **annotation, struct ip_set *addresses)
 {
 	cleanup_strlist struct strlist spans = {0};
+
+	ip_set_sort(addresses);
+	ip_set_format(addresses, &spans);
+	free(*annotation);
+	*annotation = spans.n > 0 ? strlist_join(&spans, ",") : NULL;
+	return services_hash(*annotation);
+}
+
+void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_services)
+{
 	cleanup_ip_set struct ip_set passed = {0};
 	const bool fits = add_hosts(h, MAX_SERVICE_SPANS - of_services->n, &passed);
 	const char *problem = !fits ? too_many : h->is_forbidden ? forbidden : NULL;
@@ -91,12 +102,9 @@ void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_ser
 	if (problem && problem != h->problem)
 		LOG(WARN, NO_FIELDS, "%s", problem);
 	h->problem = problem;
+	h->alone_hash = set_annotation(&h->alone, &passed);
 	ip_set_append_all(&passed, of_services);
-	ip_set_sort(&passed);
-	ip_set_format(&passed, &spans);
-	free(h->annotation);
-	h->annotation = spans.n > 0 ? strlist_join(&spans, ",") : NULL;
-	h->annotation_hash = services_hash(h->annotation);
+	h->with_services_hash = set_annotation(&h->with_services, &passed);
 }
 
 void cluster_hosts_fini(struct cluster_hosts *h)
@@ -104,5 +112,6 @@ void cluster_hosts_fini(struct cluster_hosts *h)
 	ip_set_fini(&h->endpoints);
 	ip_set_fini(&h->of_api_server);
 	ip_set_fini(&h->of_nodes);
-	free(h->annotation);
+	free(h->alone);
+	free(h->with_services);
 }

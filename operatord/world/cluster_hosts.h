@@ -3,7 +3,7 @@
 
 /*
  * The addresses that nodesViaEth0 keeps on a pod's eth0: those of all Nodes, and the endpoints of the
- * API server. They join the addresses of Services in ANNOTATION_SERVICES, and the device managers
+ * API server. They are in ANNOTATION_NODES, or join the addresses of Services in ANNOTATION_SERVICES. The device managers
  * choose those that a link's subnets and routes cover. A zeroed struct has no address.
  */
 
@@ -13,14 +13,14 @@
 #define HOSTS_PACE_MS 50
 
 struct cluster_hosts {
-	bool is_wanted;          /* a ClusterConfig has nodesViaEth0 */
+	bool is_wanted;          /* a ClusterConfig leaves nodesViaEth0 on */
 	struct ip_set endpoints; /* of the API server */
 	bool has_slice;          /* the running or last list has reported its EndpointSlice */
 	bool is_forbidden;       /* the operator may not read that EndpointSlice */
 	struct ip_set of_api_server, of_nodes; /* the addresses that the annotation has now */
 	uint64_t not_before_ms;                /* when these two sets may change again */
-	char *annotation;                      /* NULL: there is no address */
-	uint64_t annotation_hash;
+	char *alone, *with_services; /* the two annotations; NULL: there is no address */
+	uint64_t alone_hash, with_services_hash;
 	const char *problem; /* why the annotation lacks addresses; NULL: it has all */
 };
 
@@ -32,6 +32,6 @@ void cluster_hosts_read_slice(struct cluster_hosts *h, const json_t *slice);
  * call it again, or UINT64_MAX. */
 uint64_t cluster_hosts_update(
 	struct cluster_hosts *h, const struct ip_set *of_nodes, size_t n_nodes, uint64_t now);
-/* Sets the annotation and the problem. of_services: the addresses that all nodes get. */
+/* Sets the annotations and the problem. of_services: the addresses that all nodes get. */
 void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_services);
 void cluster_hosts_fini(struct cluster_hosts *h);

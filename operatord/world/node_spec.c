@@ -89,7 +89,8 @@ void node_spec_init(struct node_spec *s, const json_t *spec)
 
 	*s = (struct node_spec){.text = json_canonical(spec),
 		.tree = tree,
-		.nodes_via_eth0 = json_is_true(json_object_get(spec, "nodesViaEth0")),
+		.nodes_via_eth0 = !json_is_false(json_object_get(spec, "nodesViaEth0")),
+		.is_also_for_rdma = json_is_true(json_object_get(spec, "nodesViaEth0")),
 		.entries = xcalloc(json_array_size(networks) + 1, sizeof(*s->entries))};
 	(void)json_array_extend(pools, json_object_get(tree, "addressPools"));
 	JSON_FOR_EACH (network, networks) {

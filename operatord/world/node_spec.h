@@ -73,7 +73,7 @@ struct node_spec {
 	struct ip_set reserved; /* for StatefulSets: in no node's part */
 	struct ip_set fixed;    /* the addresses of the supplies with is_fixed */
 	bool has_spaces;        /* a supply has an address space of its own */
-	bool nodes_via_eth0;
+	bool nodes_via_eth0, is_also_for_rdma;
 	spec_check_fn *check; /* NULL: no variant has a mistake */
 	struct node_spec
 		*newer; /* of a fallback: the spec whose protections its variants keep */

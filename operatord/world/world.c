@@ -34,7 +34,7 @@ uint64_t version_of(const json_t *object)
 }
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
-JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_LACKED, NULL},
+JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_NODES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
 	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {ANNOTATION_ACCEPT, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
@@ -259,6 +259,7 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
 	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
 	row->services = services_hash(find_annotation(object, ANNOTATION_SERVICES));
+	row->nodes = services_hash(find_annotation(object, ANNOTATION_NODES));
 	return is_news;
 }
 
@@ -523,7 +524,7 @@ const char *row_absence(const struct row *row)
 
 bool row_lacks_annotation(const struct row *row)
 {
-	if (row->lacks_services || !str_equal(row->shortages, row->wanted_shortages))
+	if (row->lacks_services || row->lacks_nodes || !str_equal(row->shortages, row->wanted_shortages))
 		return true;
 	if (!row_is_current(row))
 		return !row->is_adopted && !row->is_foreign;

@@ -41,7 +41,7 @@ enum source {
 	SOURCE_CILIUM_NODES, /* only for their labels */
 	SOURCE_LEDGER,
 	SOURCE_SERVICES,
-	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig has nodesViaEth0 */
+	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig leaves nodesViaEth0 on */
 	SOURCE_PODS,       /* with --multus-pods */
 	SOURCES
 };
@@ -112,6 +112,7 @@ struct row {
 	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
+	uint64_t nodes;       /* the same of its ANNOTATION_NODES */
 	uint64_t source_name; /* hash of the name in ANNOTATION_SOURCE */
 	int64_t source_generation;
 	uint64_t whole_ranges, changed_in_boot; /* the same of ANNOTATION_RANGES and ANNOTATION_BOOT */
@@ -144,6 +145,7 @@ struct row {
 	bool is_set_back;     /* it must return to the last good spec: see rollout.h */
 	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
 	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
+	bool lacks_nodes;     /* nor its ANNOTATION_NODES */
 	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
@@ -331,6 +333,8 @@ uint64_t world_plan(struct world *w);
 bool world_awaits_endpoints(const struct world *w);
 /* The ANNOTATION_SERVICES that the node should have, or NULL. */
 const char *row_wanted_services(const struct world *w, const struct row *row);
+/* The same of ANNOTATION_NODES. */
+const char *row_wanted_nodes(const struct world *w, const struct row *row);
 /* Frees the rows of which nothing exists any more. */
 void world_drop_unused(struct world *w);
 

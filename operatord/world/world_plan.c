@@ -177,14 +177,24 @@ bool world_awaits_endpoints(const struct world *w)
 	return w->hosts.is_wanted && !w->synced[SOURCE_API_SERVER];
 }
 
-static bool row_gets_hosts(const struct row *row)
+static bool has_nodes_with_services(const struct row *row)
 {
-	return row->owner && row->owner->spec.nodes_via_eth0;
+	return row->owner && row->owner->spec.is_also_for_rdma;
+}
+
+static bool has_nodes_alone(const struct row *row)
+{
+	return row->owner && row->owner->spec.nodes_via_eth0 && !has_nodes_with_services(row);
 }
 
 const char *row_wanted_services(const struct world *w, const struct row *row)
 {
-	return row_gets_hosts(row) ? w->hosts.annotation : w->services.annotation;
+	return has_nodes_with_services(row) ? w->hosts.with_services : w->services.annotation;
+}
+
+const char *row_wanted_nodes(const struct world *w, const struct row *row)
+{
+	return has_nodes_alone(row) ? w->hosts.alone : NULL;
 }
 
 /* Returns as world_plan() does. */
@@ -223,10 +233,14 @@ static uint64_t compare_services(struct world *w, uint64_t now)
 	ip_set_sort(&of_nodes);
 	services_annotate(&w->services, &of_nodes);
 	next = annotate_hosts(w, now);
-	for (struct row *row = w->rows; row; row = row->hh.next)
+	for (struct row *row = w->rows; row; row = row->hh.next) {
 		row->lacks_services =
-			row->services != (row_gets_hosts(row) ? w->hosts.annotation_hash
-							      : w->services.annotation_hash);
+			row->services != (has_nodes_with_services(row)
+							 ? w->hosts.with_services_hash
+							 : w->services.annotation_hash);
+		row->lacks_nodes = row->nodes != (has_nodes_alone(row) ? w->hosts.alone_hash
+								       : services_hash(NULL));
+	}
 	return next;
 }
 

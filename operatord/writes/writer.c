@@ -129,9 +129,9 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
-	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss* so}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
+	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss* ss* so}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, row_wanted_services(w->world, row),
-		ANNOTATION_RANGES, row->variant->annotation, ANNOTATION_SOURCE, row_encode_source(row), "spec",
+		ANNOTATION_NODES, row_wanted_nodes(w->world, row), ANNOTATION_RANGES, row->variant->annotation, ANNOTATION_SOURCE, row_encode_source(row), "spec",
 		variant_render(row->variant, &row->holding.part));
 
 	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
@@ -152,6 +152,8 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
+	if (row->lacks_nodes)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_NODES, json_string(row_wanted_nodes(world, row)));
 	if (!row->is_adopted && (row->step == STEP_REPLACE || row_is_current(row) || !row->is_foreign))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
 	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)

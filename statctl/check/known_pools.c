@@ -11,6 +11,7 @@
 #include "common/record/json_member.h"
 #include "common/record/spelling.h"
 #include "statd/example/example_claim.h"
+#include "statd/plan/claim_final.h"
 
 #define SPACE " \t\r\n"
 
@@ -98,7 +99,9 @@ void known_pools_add(struct known_pools *all, const struct node_config *config)
 		struct known_pool *known = find_or_add(all, pool);
 
 		LIST_FOR_EACH (const struct address_pool, a, &config->spec.address_pools.pools)
-			(void)json_object_set_new(known->address_pools, a->name, json_null());
+			(void)json_object_set_new(known->address_pools, a->name,
+				json_boolean(address_pool_is_foreign(
+					&config->spec.pools, pool, a->name)));
 		LIST_FOR_EACH (struct example, example, &examples)
 			if (pool_match_example(pool, example->manager, &example->device))
 				add_with_drivers(all, known, &pool->filter->drivers, example);

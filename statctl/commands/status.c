@@ -229,6 +229,9 @@ int run_status(struct statctl *s, const struct request *request, struct err *err
 	status = r.state.v == NODE_NOT_CONFIGURED && request->wait_s > 0 && !request->or_unconfigured
 			 ? EXIT_NOT_READY
 			 : states[r.state.v].exit_status;
+	/* --or-unconfigured is for probes, and a dead network is no fault of the daemons */
+	if (status == EXIT_SUCCESS && r.failures.n > 0 && !request->or_unconfigured)
+		status = EXIT_DEGRADED;
 	rec_fini(desc, &r);
 	return status;
 }

@@ -7,6 +7,7 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/example/example_claim.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
 
 /* One row, and who may have set its parameters. */
@@ -21,15 +22,13 @@ struct authors {
 
 static void authors_init(struct authors *a, const struct alloc_row *row, const json_t *spec)
 {
-	cleanup_free char *words = xstrdup(row->own_parameters ? row->own_parameters : "");
 	struct device_config defaults = {0};
 	struct err ignored;
 
 	*a = (struct authors){.row = row,
 		.pool = json_find_by(json_object_get(spec, "pools"), "name",
 			row->logical_pool ? row->logical_pool : "")};
-	for (char *rest = words, *word; (word = strsep(&rest, " "));)
-		strlist_add(&a->of_claim, word);
+	row_list_own(row, &a->of_claim);
 	if (json_object_get(a->pool, "parameters"))
 		(void)parameters_read(
 			json_object_get(a->pool, "parameters"), &defaults, &ignored);

@@ -432,7 +432,8 @@ JSON_MASK(config_condition_mask, {"type", NULL}, {"status", NULL}, {"message", N
 JSON_MASK(config_status_mask, {"conditions", &config_condition_mask}, {STATUS_LAST_GOOD, NULL});
 JSON_MASK(planned_config_mask, {"metadata", &config_metadata_mask}, {"spec", NULL},
 	{"status", &config_status_mask});
-JSON_MASK(cilium_data_mask, {"vlan-bpf-bypass", NULL});
+JSON_MASK(cilium_data_mask, {"vlan-bpf-bypass", NULL}, {"enable-host-firewall", NULL},
+	{"enable-ipv6", NULL});
 JSON_MASK(cilium_metadata_mask, {"namespace", NULL});
 JSON_MASK(cilium_mask, {"metadata", &cilium_metadata_mask}, {"data", &cilium_data_mask});
 

@@ -17,6 +17,21 @@ static bool passes_all_vlans(const json_t *cilium)
 	return false;
 }
 
+static bool drops_ipv6(const json_t *cilium)
+{
+	return str_equal(text_at(cilium, "enable-host-firewall"), "true") &&
+	       !str_equal(text_at(cilium, "enable-ipv6"), "true");
+}
+
+static bool needs_ipv6(const struct network *network, const struct address_pool *addresses)
+{
+	const struct device_config *parameters = network->pool.parameters;
+
+	return network->router_advertisements.v || network->advertised_routes.v ||
+	       pool_has_family(addresses, true) ||
+	       (parameters && config_field_with_ipv6(parameters));
+}
+
 static bool names_router(const struct network *network, const struct address_pool *addresses)
 {
 	LIST_FOR_EACH (const struct address_range, range, &addresses->ranges)
@@ -110,11 +125,15 @@ void network_warnings_add(
 			address_pool_find(&node->config->spec.address_pools,
 				network->address_pool ? network->address_pool : network->name);
 		struct plan_findings *to = plan_findings_of(report, network->name);
+		const bool passes_cilium =
+			node->plan->has_cilium.v && (network->type.v == NETWORK_MACVLAN ||
+							    network->type.v == NETWORK_IPVLAN);
 
-		if (node->plan->has_cilium.v && network->vlan.set &&
-			(network->type.v == NETWORK_MACVLAN ||
-				network->type.v == NETWORK_IPVLAN) &&
-			!passes_all_vlans(cilium))
+		if (passes_cilium && drops_ipv6(cilium) && needs_ipv6(network, addresses))
+			plan_findings_add(to, CHECK_GOOD,
+				"Cilium's host firewall drops the IPv6 packets of this network if Cilium manages the parent, as it does the uplink: turn on ipv6.enabled in Cilium's values, or use a parent outside its devices",
+				node->name);
+		if (passes_cilium && network->vlan.set && !passes_all_vlans(cilium))
 			plan_findings_add(to, CHECK_GOOD,
 				"Cilium drops the frames of this VLAN if it manages the parent, as it does the uplink: set bpf.vlanBypass to [0] in Cilium's values",
 				node->name);

@@ -8,10 +8,13 @@
 
 #include "common/kube/documents/json_hash.h"
 #include "common/record/json_member.h"
+#include "statctl/planning/new_defaults.h"
 #include "statctl/planning/planners.h"
 #include "statctl/planning/reboot.h"
 #include "statctl/planning/tried_fields.h"
+#include "statd/addresses/address_holders.h"
 #include "statd/plan/claim_capacity.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/slices/empty_pool.h"
@@ -455,10 +458,51 @@ static enum check_result result_of_row(const struct node_plan *plan,
 	return claim->verdict.result.v;
 }
 
+/* Why statd would refuse a static address of the row's claim without asking other hosts, or NULL. The caller frees it. */
+static char *describe_taken_address(const struct node_planning *n, const struct alloc_row *row)
+{
+	cleanup_ip_set struct ip_set next_hops = ip_set_parse(&n->plan.next_hops);
+
+	LIST_FOR_EACH (const struct address_option, option,
+		&config_interface(row->config)->addresses) {
+		const struct rec_ip *address = option->address;
+		cleanup_free char *why = NULL;
+
+		if (str_equal(row->claim_namespace, RUN_NAMESPACE) || row->multus ||
+			!row_claim_sets(row, "interface.addresses") ||
+			config_was_given(row->config, address) ||
+			!row_must_have_free_address(
+				&n->planners.config->spec, row, &address->prefix))
+			continue;
+		why = ip_set_has(&next_hops, ip_of(&address->prefix))
+			      ? xstrdup("the node uses it as a next hop")
+			      : address_configured_holder(n->planners.config, row, address);
+		if (why)
+			return xasprintf("it cannot have the static address %s, because %s",
+				address->text, why);
+	}
+	return NULL;
+}
+
+static void add_new_defaults(const struct node_planning *n, const struct alloc_row *row,
+	bool has_taken_address, struct planned_pod *to)
+{
+	struct err why;
+	const struct updated_row updated = {row, n->planners.config, &n->plan,
+		has_taken_address ||
+			(planned_result(to->verdict) == CHECK_BAD &&
+				!str_equal(row->claim_namespace, RUN_NAMESPACE) &&
+				final_check_row(&n->planners.config->spec, row, &why) < 0)};
+
+	if (release_has_old_defaults(n->present.status.version))
+		new_defaults_describe(&updated, &to->new_defaults);
+}
+
 static void add_claim(struct node_planning *n, const struct rebooted_claim *claim)
 {
 	for (size_t i = 0; i < claim->before.n; i++) {
 		const struct alloc_row *row = &claim->before.v[i];
+		cleanup_free char *taken = describe_taken_address(n, row);
 		struct planned_pod *pod;
 		enum check_result result;
 
@@ -469,6 +513,9 @@ static void add_claim(struct node_planning *n, const struct rebooted_claim *clai
 		if (check_result_worse(pod->verdict->result.v, result) !=
 			pod->verdict->result.v)
 			replace_verdict(pod->verdict, result, claim->verdict.reason);
+		if (taken && planned_result(pod->verdict) != CHECK_BAD)
+			replace_verdict(pod->verdict, CHECK_BAD, taken);
+		add_new_defaults(n, row, taken != NULL, pod);
 		LIST_FOR_EACH (const struct address_option, option,
 			&config_interface(row->config)->addresses)
 			strlist_add(&pod->addresses, option->address->text);

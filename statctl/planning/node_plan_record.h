@@ -51,6 +51,7 @@ struct planned_pod {
 		*verdict;         /* whether it would start again after a reboot of the node */
 	struct strlist addresses; /* now, like "192.168.1.200/24" */
 	char *harm; /* what the change would do to other pods while this one runs; NULL: nothing */
+	struct strlist new_defaults; /* of new_defaults_describe() */
 	/* Afterwards, if it would start. The node plans as if it had all of each range. */
 	char *address_pool;            /* whose ranges give it addresses; NULL: none */
 	char *address_space;           /* of its addresses; NULL: the default one */

@@ -40,12 +40,13 @@ static json_t *encode_subject(const struct plan_subject *s)
 		"keepingOldSettings", encode_names(&s->keeping), "notStartingAgain",
 		encode_names(&s->stopping));
 
-	return json_pack("{ss ss so so so so so so so ss}", "name", s->name, "change",
+	return json_pack("{ss ss so so so so so so so so ss}", "name", s->name, "change",
 		plan_subject_change(s), "fields", encode_names(&s->fields), "nodes", nodes,
 		"pods", pods, "keptFields", encode_names(&s->kept_fields), "warnings",
 		encode_findings(&s->findings, CHECK_GOOD, "nodes"), "problems",
 		encode_findings(&s->findings, CHECK_BAD, "nodes"), "whyNotStarting",
-		encode_findings(&s->why_stopping, CHECK_BAD, "pods"), "result",
+		encode_findings(&s->why_stopping, CHECK_BAD, "pods"), "newDefaults",
+		encode_findings(&s->new_defaults, CHECK_GOOD, "pods"), "result",
 		check_result_names[plan_subject_result(s)]);
 }
 
@@ -155,6 +156,11 @@ static void print_subject(const struct plan_subject *s)
 	}
 	if (s->why_stopping.n > MAX_REASONS)
 		output_line(TINT_NONE, "    -o json has the other reasons");
+	LIST_FOR_EACH (const struct plan_finding, each, &s->new_defaults) {
+		cleanup_free char *pods = format_some(&each->names);
+
+		output_line(TINT_NONE, "  after the update, %s would %s", pods, each->reason);
+	}
 }
 
 static void print_section(

@@ -79,6 +79,7 @@ void plan_report_fini(struct plan_report *report)
 		strlist_fini(&s->keeping);
 		strlist_fini(&s->stopping);
 		findings_fini(&s->why_stopping);
+		findings_fini(&s->new_defaults);
 	}
 	free(report->subjects.v);
 	findings_fini(&report->requirements);
@@ -171,6 +172,8 @@ static void add_pod(const struct node_subject *n, const struct planned_pod *pod)
 	const bool lacks_offer = !n->is_planned || planned_result(of_pool) == CHECK_BAD;
 	struct plan_subject *s = n->subject;
 
+	for (size_t i = 0; i < pod->new_defaults.n; i++)
+		plan_findings_add(&s->new_defaults, CHECK_GOOD, pod->new_defaults.v[i], name);
 	if (pod->harm)
 		plan_findings_add(&s->findings, CHECK_BAD, pod->harm, n->node->name);
 	/* release 0.6.0 plans no pod, but none starts without its network */

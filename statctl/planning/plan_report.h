@@ -31,6 +31,7 @@ struct plan_subject {
 	struct plan_findings findings;              /* all others, with nodes */
 	struct strlist changing, keeping, stopping; /* pods, as "namespace/name" */
 	struct plan_findings why_stopping;          /* with pods; it may lack some */
+	struct plan_findings new_defaults;          /* with pods */
 };
 
 struct plan_report {

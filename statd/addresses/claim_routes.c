@@ -433,19 +433,37 @@ static bool lacks_default_route(const struct device_config *config, bool v6)
 	return config_routes_by_source(config) || wants_default_route(config);
 }
 
+/* No site has more addresses than a /8, so a wider route to unicast addresses is a part of a default route. It would take the
+ * internet from eth0, which a DHCP server's whole default route does not. */
+static bool is_part_of_default(
+	const struct device_config *config, const struct route_option *route)
+{
+	const struct ip_prefix *to = &route->destination->prefix;
+
+	return config_has_origin(config, ORIGIN_DHCP) && !route_is_default(route) &&
+	       !route_is_ipv6(route) && to->length < 8 && !is_in("224.0.0.0/3", to);
+}
+
 /* The network's gateway replaces the router of an offered default route. */
 static void take_offered_routes(
 	const struct address_source *source, struct device_config *config)
 {
 	LIST_FOR_EACH (const struct route_option, offered, &source->offer->routes) {
 		const char *gateway = usable_gateway(source, config, route_is_ipv6(offered));
+		const bool is_part = is_part_of_default(config, offered);
 		struct route_option route = *offered;
+		cleanup_free struct rec_ip *everything = is_part ? rec_ip_new("default") : NULL;
 		cleanup_free struct rec_ip *replacement =
-			gateway && route_is_default(offered) ? rec_ip_new(gateway) : NULL;
+			gateway && (is_part || route_is_default(offered)) ? rec_ip_new(gateway)
+									  : NULL;
 
+		if (is_part && router_in_routes(source->offer, false, false))
+			continue;
+		if (is_part)
+			route.destination = everything;
 		if (replacement && route.gateway)
 			route.gateway = replacement;
-		if (!replacement || !has_route(config, &route))
+		if (!(replacement || is_part) || !has_route(config, &route))
 			add_route(config, &route);
 	}
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "statd/config/manager_types.h"
 
 /* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
 #define LAST_SYSCTL "disable_ipv6"
@@ -84,9 +85,8 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 
 static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 {
-	/* the kernel would put advertised routes into the main table */
 	if (config_interface(c)->addressing.v == ADDRESSING_UNNUMBERED ||
-		config_interface(c)->source_routing_only.v)
+		config_refuses_advertisements(c))
 		add_default(to, c, SYSCTL_IPV6, "accept_ra", "0");
 	if (!config_has_addresses(c))
 		return;
@@ -117,14 +117,41 @@ static void add_map(
 			add(to, family, map->v[i].key, map->v[i].value, false);
 }
 
-void link_sysctls(const struct device_config *c, struct netns_sysctl *ret)
+/* The kernel would prefer an address that it has formed itself as the source. */
+bool link_refuses_autoconf(const struct device_config *c)
 {
+	const struct interface_options *i = config_interface(c);
+
+	LIST_FOR_EACH (const struct address_option, option, &i->addresses)
+		if (rec_ip_is_v6(option->address) && i->addressing.v != ADDRESSING_SLAAC)
+			return true;
+	return learnt_of(c)->no_autoconf.v;
+}
+
+bool link_is_wired(const struct alloc_row *row)
+{
+	const struct manager_type *manager = manager_type_parse(row->manager);
+
+	return manager && manager->moves_link && manager->kinds != KIND_LINK && !row->multus &&
+	       !config_driver(row->config) &&
+	       (!row->prepared || device_needs_attach(manager, row->prepared)) &&
+	       (!config_is_member(row->config) || config_is_first_member(row->config));
+}
+
+void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
+{
+	static const struct device_config none;
+	const struct device_config *c = row->config ? row->config : &none;
 	const char *last;
 
-	if (!c)
-		return;
+	/* every node forwards, and kube-proxy sets route_localnet */
+	if (link_is_wired(row)) {
+		add_default(ret, c, SYSCTL_IPV4, "forwarding", "0");
+		add_default(ret, c, SYSCTL_IPV6, "forwarding", "0");
+		add_default(ret, c, SYSCTL_IPV4, SYSCTL_LOCALNET, "0");
+	}
 	add_defaults(ret, c);
-	if (c->learnt && c->learnt->no_autoconf.v)
+	if (link_refuses_autoconf(c))
 		add_default(ret, c, SYSCTL_IPV6, "autoconf", "0");
 	add_map(ret, SYSCTL_IPV4, &c->sysctl_ipv4);
 	add_map(ret, SYSCTL_IPV6, &c->sysctl_ipv6);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The sysctls of a link in a pod: those of its claim, and those that its addresses need. */
+/* The sysctls of a link in a pod: those of its claim, those that its addresses need, and those that a new namespace must
+ * not inherit from the node. */
 
 #include "common/wire/api_netns.h"
 
@@ -12,6 +13,12 @@ bool link_needs_ipv6(const struct device_config *c);
 /* Whether advertised routers come right behind a preferred default route of the link. */
 bool link_has_routers_second(const struct device_config *c);
 
+/* Whether netclaim puts the row's interface into a pod, and that interface leads to other hosts. A dummy leads nowhere, and
+ * the first member of a bond stands for the bond. */
+bool link_is_wired(const struct alloc_row *row);
+/* Whether its sysctl autoconf is 0 by default. */
+bool link_refuses_autoconf(const struct device_config *config);
+
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
  * texts are borrowed. */
-void link_sysctls(const struct device_config *c, struct netns_sysctl *ret);
+void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret);

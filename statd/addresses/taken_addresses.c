@@ -56,6 +56,36 @@ bool taken_is_given_again(struct taken_addresses *t, const char *address)
 	       t->last_given.at_ms - before.at_ms < GIVEN_AGAIN_MS;
 }
 
+/* The index in the ring, or TAKEN_MAX_AWAITED. */
+static size_t find_awaited(const struct taken_addresses *t, const char *address)
+{
+	struct ip ip = {0};
+	size_t i = 0;
+
+	(void)ip_parse(address, &ip);
+	while (i < TAKEN_MAX_AWAITED &&
+		(!t->awaited[i].at_ms || ip_compare(t->awaited[i].ip, ip) != 0))
+		i++;
+	return i;
+}
+
+void taken_set_awaited(struct taken_addresses *t, const char *address)
+{
+	size_t i = find_awaited(t, address);
+
+	if (i == TAKEN_MAX_AWAITED)
+		i = t->n_awaited++ % TAKEN_MAX_AWAITED;
+	(void)ip_parse(address, &t->awaited[i].ip);
+	t->awaited[i].at_ms = now_ms();
+}
+
+bool taken_is_awaited(const struct taken_addresses *t, const char *address)
+{
+	const size_t i = find_awaited(t, address);
+
+	return i < TAKEN_MAX_AWAITED && now_ms() - t->awaited[i].at_ms < TAKEN_SKIP_MS;
+}
+
 void taken_add_living_node(
 	const struct taken_addresses *t, const char *space, struct ip_set *to)
 {

@@ -13,6 +13,7 @@
 #define TAKEN_SKIP_MS     600000 /* so long an address is not tried again while others are free */
 #define TAKEN_MAX_ANSWERS 1024
 #define TAKEN_MAC_SIZE    18
+#define TAKEN_MAX_AWAITED 32
 
 struct taken_answer {
 	struct ip ip;
@@ -33,6 +34,8 @@ struct taken_addresses {
 		proxy; /* the host that answers for all addresses; only mac and at_ms are set */
 	struct taken_answer
 		last_given; /* the next hop that a plugin has given last; without mac */
+	struct taken_answer awaited[TAKEN_MAX_AWAITED]; /* a ring; only ip and at_ms are set */
+	size_t n_awaited;
 };
 
 void taken_addresses_fini(struct taken_addresses *t);
@@ -56,6 +59,10 @@ const char *taken_node_use(const struct taken_addresses *t, const char *address)
 bool taken_is_next_hop(const struct taken_addresses *t, const char *address);
 /* Notes that a plugin has given this address. Returns whether it has just given the same one. */
 bool taken_is_given_again(struct taken_addresses *t, const char *address);
+/* Notes that a pod is refused and will try again, because a host has answered for the only address that it can have. */
+void taken_set_awaited(struct taken_addresses *t, const char *address);
+/* Whether that has happened in the last TAKEN_SKIP_MS. */
+bool taken_is_awaited(const struct taken_addresses *t, const char *address);
 /* Adds the node's addresses, and those of its next hops for which a host has answered. */
 void taken_add_living_node(
 	const struct taken_addresses *t, const char *space, struct ip_set *to);

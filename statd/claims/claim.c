@@ -472,6 +472,8 @@ static struct prepared_device prepared_device(
 {
 	const struct alloc_row *shown = shown_row(tables, row);
 	const bool is_there = shown->attached_ms.set && shown->pod_if_name;
+	const bool awaits_attach = !shown->attached_ms.set && !row->multus &&
+				   device_needs_attach(manager_type_parse(row->manager), row->prepared);
 	struct prepared_device device = {
 		.request = xstrdup(request),
 		.pool = xstrdup(pool),
@@ -480,6 +482,7 @@ static struct prepared_device prepared_device(
 		.if_name = xstrdup_opt(is_there ? shown->pod_if_name : row_if_name(shown)),
 		.attributes = attributes_of(tables, row),
 		.multus = multus_copy(row->multus),
+		.awaits_attach = {awaits_attach, awaits_attach},
 		.access = row_access(row),
 	};
 

@@ -356,6 +356,14 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 	return check_merged(&item->config, err);
 }
 
+void own_configs_given(const struct own_configs *configs, const struct pool *pool, const char *request, struct device_config *ret)
+{
+	struct err seen; /* by own_configs_merge() */
+
+	(void)merge_source(configs, true, request, ret, &seen);
+	(void)parameters_add_defaults(ret, pool ? pool->parameters : NULL, &seen);
+}
+
 void own_configs_fini(struct own_configs *configs)
 {
 	for (size_t i = 0; i < configs->n; i++) {

@@ -114,6 +114,8 @@ int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
 /* Merges the parameters that apply to the item into its config, where the pod's annotation may have set some. pool: whose
  * parameters are the defaults, or NULL. */
 int own_configs_merge(const struct own_configs *configs, const struct pool *pool, struct plan_item *item, struct err *err);
+/* Merges only what the administrator has written, in the class and the pool, into *ret. */
+void own_configs_given(const struct own_configs *configs, const struct pool *pool, const char *request, struct device_config *ret);
 /* The parameter pool of the request's class, or else that of the claim; NULL if neither has it. */
 const char *own_configs_pool(const struct own_configs *configs, const char *request);
 void own_configs_fini(struct own_configs *configs);

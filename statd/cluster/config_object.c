@@ -38,8 +38,8 @@ static void write_saved(const struct config_object *o, const json_t *saved)
 
 static json_t *annotations_to_save(const json_t *services_of, const json_t *ranges_of)
 {
-	return json_pack("{ss* ss*}", ANNOTATION_SERVICES, find_annotation(services_of, ANNOTATION_SERVICES),
-		ANNOTATION_RANGES, find_annotation(ranges_of, ANNOTATION_RANGES));
+	return json_pack("{ss* ss* ss*}", ANNOTATION_SERVICES, find_annotation(services_of, ANNOTATION_SERVICES),
+		ANNOTATION_NODES, find_annotation(services_of, ANNOTATION_NODES), ANNOTATION_RANGES, find_annotation(ranges_of, ANNOTATION_RANGES));
 }
 
 /* Takes annotations. */
@@ -285,9 +285,10 @@ static void take_object(struct config_object *o, const json_t *object)
 	const int64_t generation = json_integer_value(json_object_get(meta, "generation"));
 	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	const char *services = find_annotation(object, ANNOTATION_SERVICES);
+	const char *nodes = find_annotation(object, ANNOTATION_NODES);
 	const char *ranges = find_annotation(object, ANNOTATION_RANGES);
 	cleanup_free char *text = json_dumps(json_object_get(object, "spec"), JSON_COMPACT | JSON_SORT_KEYS);
-	cleanup_free char *spec = xasprintf("%s%s%s", text ? text : "", services ? services : "", ranges ? ranges : "");
+	cleanup_free char *spec = xasprintf("%s%s %s%s", text ? text : "", services ? services : "", nodes ? nodes : "", ranges ? ranges : "");
 
 	o->is_idle = false;
 	o->is_read = true;

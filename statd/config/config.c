@@ -120,9 +120,9 @@ static RECORD(rec_node_config_spec, struct node_config_spec, "spec", NULL,
 		"The subnets of the cluster's pods and Services. A pod reaches these subnets through eth0, "
 		"even if a route of a claim covers them."),
 	REC_BOOL(struct node_config_spec, nodes_via_eth0, "nodesViaEth0", REC_OPTIONAL,
-		"With `true`, pods reach all Nodes and the API server through eth0, even if a claimed "
-		"interface's subnet or routes cover their addresses. It needs netclaim's operator. The "
-		"default is `false`."),
+		"Whether pods reach all Nodes and the API server through eth0, even if a claimed interface's "
+		"subnet or routes cover their addresses. It needs netclaim's operator. By default they do, "
+		"except by an interface with RDMA."),
 	REC_STR(struct node_config_spec, cluster_id, "clusterID", REC_OPTIONAL, 0, check_dns_subdomain,
 		"A DNS name from which `interface.stableMAC` derives MAC addresses. It must be the same on "
 		"all nodes, and differ between clusters in one network. The default is the UID of the "
@@ -654,27 +654,34 @@ static int check_relations(const struct source *src, const char *node_name,
 	return r;
 }
 
-static void read_service_addresses(const struct source *src, struct node_config *to)
+static void read_spans(const struct source *src, const char *annotation, struct strlist *spans, struct strlist *doubts)
 {
-	cleanup_free char *text = xstrdup_opt(find_annotation(src->root, ANNOTATION_SERVICES));
+	cleanup_free char *text = xstrdup_opt(find_annotation(src->root, annotation));
 	struct ip_span span;
 
-	if (!text && to->spec.nodes_via_eth0.v)
-		add_doubt(src, "spec", "nodesViaEth0: has no effect, because netclaim's operator has not passed on the addresses of the nodes: use a ClusterConfig and run the operator, or list the nodes in clusterSubnets",
-			&to->doubts);
 	for (char *rest = text, *word; (word = strsep(&rest, ", \n"));) {
 		if (!*word)
 			continue;
-		if (to->service_addresses.n == MAX_SERVICE_SPANS || !ip_span_parse(word, &span)) {
+		if (spans->n == MAX_SERVICE_SPANS || !ip_span_parse(word, &span)) {
 			cleanup_free char *doubt = xasprintf(
-				ANNOTATION_SERVICES ": is ignored from entry %zu on: it takes up to %d addresses or ranges",
-				to->service_addresses.n + 1, MAX_SERVICE_SPANS);
+				"%s: is ignored from entry %zu on: it takes up to %d addresses or ranges", annotation,
+				spans->n + 1, MAX_SERVICE_SPANS);
 
-			add_doubt(src, "metadata.annotations", doubt, &to->doubts);
+			add_doubt(src, "metadata.annotations", doubt, doubts);
 			return;
 		}
-		strlist_add(&to->service_addresses, word);
+		strlist_add(spans, word);
 	}
+}
+
+static void read_service_addresses(const struct source *src, struct node_config *to)
+{
+	if (!find_annotation(src->root, ANNOTATION_SERVICES) && to->spec.nodes_via_eth0.v)
+		add_doubt(src, "spec", "nodesViaEth0: has no effect, because netclaim's operator has not passed on the addresses of the nodes: use a ClusterConfig and run the operator, or list the nodes in clusterSubnets",
+			&to->doubts);
+	read_spans(src, ANNOTATION_SERVICES, &to->service_addresses, &to->doubts);
+	if (!to->spec.nodes_via_eth0.set)
+		read_spans(src, ANNOTATION_NODES, &to->node_addresses, &to->doubts);
 }
 
 int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
@@ -787,6 +794,7 @@ void config_fini(struct node_config *config)
 	json_decref(config->whole_ranges);
 	strlist_fini(&config->doubts);
 	strlist_fini(&config->service_addresses);
+	strlist_fini(&config->node_addresses);
 	free(config->node_name);
 	rec_fini(&rec_node_config_spec, &config->spec);
 	*config = (struct node_config){0};

@@ -56,6 +56,7 @@ struct node_config {
 	char *node_name; /* metadata.name */
 	struct node_config_spec spec;
 	struct strlist service_addresses; /* the spans in ANNOTATION_SERVICES */
+	struct strlist node_addresses;    /* those in ANNOTATION_NODES */
 	json_t *whole_ranges;             /* ANNOTATION_RANGES, or NULL */
 	/* By type, each manager's section with its defaults filled in, as the manager gets it in
 	 * manager.hello. */

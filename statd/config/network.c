@@ -114,6 +114,14 @@ static const char *field_needing_link(const struct network *n)
 					 : NULL;
 }
 
+static bool turns_advertisements_off(const struct device_config *c)
+{
+	const char *accept_ra = strmap_get(&c->sysctl_ipv6, "accept_ra");
+
+	return accept_ra ? str_equal(accept_ra, "0")
+			 : config_interface(c)->source_routing_only.v;
+}
+
 static int check_parameters(const struct network *n, struct err *err)
 {
 	static const unsigned kinds[] = {[NETWORK_MACVLAN] = KIND_CHILD,
@@ -132,7 +140,7 @@ static int check_parameters(const struct network *n, struct err *err)
 			"advertisedRoutes: cannot be used with routerAdvertisements: false: remove one of them");
 	if (!c)
 		return 0;
-	if (n->advertised_routes.v && (config_refuses_advertisements(c) || config_driver(c) ||
+	if (n->advertised_routes.v && (turns_advertisements_off(c) || config_driver(c) ||
 					      strmap_get(&c->sysctl_ipv6, SYSCTL_ROUTE_INFO)))
 		return err_set(err, ERR_INVALID,
 			"advertisedRoutes: cannot be used with parameters that turn router advertisements off or set " SYSCTL_ROUTE_INFO
@@ -328,8 +336,8 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"With `dhcp`: the client identifier, by default `duid`. Use `mac` for a server that otherwise "
 		"ignores reservations by MAC address, such as that of Windows."),
 	REC_BOOL(struct network, router_advertisements, "routerAdvertisements", REC_OPTIONAL,
-		"With `false`, the network's pods take no IPv6 address or route from router advertisements. "
-		"The default is `true`."),
+		"Whether the network's pods take IPv6 router advertisements. By default they do, unless they "
+		"have only IPv4 addresses."),
 	REC_BOOL(struct network, advertised_routes, "advertisedRoutes", REC_OPTIONAL,
 		"With `true`, the network's pods take the routes to other IPv6 subnets, up to /64, from "
 		"router advertisements (RFC 4191). Matter needs them to reach a Thread network. The default "

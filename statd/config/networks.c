@@ -259,6 +259,14 @@ static bool has_stable_mac(const struct network *n)
 	       !str_equal(n->mode, "passthru");
 }
 
+/* sourceRoutingOnly ignores advertisements, and a device on vfio-pci has no sysctls. */
+static bool decides_on_advertisements(const struct device_config *parameters)
+{
+	return parameters && (strmap_get(&parameters->sysctl_ipv6, "accept_ra") ||
+				     config_interface(parameters)->source_routing_only.v ||
+				     config_driver(parameters));
+}
+
 static json_t *parameters_of(const struct expansion *x, const char *address_pool)
 {
 	const struct network *n = x->network;
@@ -279,10 +287,10 @@ static json_t *parameters_of(const struct expansion *x, const char *address_pool
 		json_copy_member(interface, x->written, "mtu");
 	if (address_pool && !given->address_pool)
 		(void)json_object_set_new(interface, "addressPool", json_string(address_pool));
-	if (n->router_advertisements.set && !n->router_advertisements.v)
+	if (n->router_advertisements.set && !decides_on_advertisements(n->pool.parameters))
 		(void)json_object_set_new(
 			own_member(parameters, "interfaceSysctlIPv6", json_object()),
-			"accept_ra", json_string("0"));
+			"accept_ra", json_string(n->router_advertisements.v ? "2" : "0"));
 	if (n->advertised_routes.v) /* a Thread network is a /64 */
 		(void)json_object_set_new(
 			own_member(parameters, "interfaceSysctlIPv6", json_object()),

@@ -13,8 +13,6 @@
 
 #define CONFIG_DEFAULT_DRIVER "networkdriver.cilium.io"
 
-#define SYSCTL_ROUTE_INFO "accept_ra_rt_info_max_plen" /* which advertisedRoutes sets */
-
 #define MAX_NETWORKS    256
 #define MAX_DEFINITIONS 64 /* of one network */
 

@@ -488,6 +488,8 @@ struct manager_hello_result pools_for_managers(const struct pool_list *pools)
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		if (strlist_has(&pools->pools.v[i].offer, POOL_PHYSICAL))
 			result.offers_physical = yes;
+		if (config_interface(pools->pools.v[i].parameters)->addressing.v == ADDRESSING_INHERIT)
+			result.inherits = yes;
 		if (pool_allows_driver(&pools->pools.v[i], DRIVER_VFIO) || pools->pools.v[i].rdma.v ||
 			(pools->pools.v[i].parameters && pools->pools.v[i].parameters->rdma.v) ||
 			strlist_has(&pools->pools.v[i].offer, POOL_INFINIBAND))
@@ -500,7 +502,8 @@ bool pools_are_same_for_managers(const struct pool_list *a, const struct pool_li
 {
 	const struct manager_hello_result one = pools_for_managers(a), other = pools_for_managers(b);
 
-	return one.offers_physical.v == other.offers_physical.v && one.binds.v == other.binds.v;
+	return one.offers_physical.v == other.offers_physical.v && one.inherits.v == other.inherits.v &&
+	       one.binds.v == other.binds.v;
 }
 
 bool pool_has_packet_filter(const struct pool *pool)

@@ -292,7 +292,7 @@ static void try_sysctls(struct example_pod *p, const char *if_name)
 {
 	struct netns_sysctl request = {.if_name = if_name};
 
-	link_sysctls(p->row.config, &request);
+	link_sysctls(&p->row, &request);
 	if (request.settings.n > 0)
 		call_peer(p, API_NETNS_SYSCTL, &request);
 	free(request.settings.v);

@@ -7,6 +7,7 @@
 #include "statd/plan/claim_identity.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/allocations/addresses.h"
+#include "statd/steps/steps.h"
 
 /* given: addresses that this call has given to other devices. */
 static int resolve_item(const struct goal *g, const struct plan *plan, struct plan_item *item,
@@ -112,12 +113,19 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 	return rc;
 }
 
+static bool has_chosen_mac(
+	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
+{
+	return !item->reuse && !item->has_derived_mac && row_needs_mac_survey(g->s, row);
+}
+
 static bool needs_survey(
 	const struct goal *g, const struct alloc_row *row, const struct plan_item *item)
 {
 	return item->manager->moves_link &&
 	       (row_needs_attach(row) || (!row->multus && config_driver(row->config))) &&
-	       (row_address_pool(g->s, row) || config_interface(row->config)->addresses.n > 0);
+	       (row_address_pool(g->s, row) || config_interface(row->config)->addresses.n > 0 ||
+		       has_chosen_mac(g, row, item));
 }
 
 static uint64_t steps_of_setup(
@@ -166,6 +174,7 @@ static void insert_row(struct goal *g, const struct plan *plan, const struct pla
 	a = goal_add(g, key.data, AIM_PREPARED);
 	a->due = steps_of_setup(g, allocation_row(g, a), item);
 	a->search = (struct address_search){.since_ms = now_ms()};
+	a->has_chosen_mac = has_chosen_mac(g, allocation_row(g, a), item);
 	a->is_new = !item->unfinished;
 	a->claim->is_record_due = true;
 }

@@ -6,24 +6,16 @@
 #include "common/record/check.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/pool_subnets.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
-
-static bool claim_sets(const struct alloc_row *row, const char *path)
-{
-	cleanup_free char *all =
-		xasprintf(" %s ", row->own_parameters ? row->own_parameters : "");
-	cleanup_free char *word = xasprintf(" %s ", path);
-
-	return strstr(all, word) != NULL;
-}
 
 /* --- the origins of addresses, which release 0.5.0 does not record ------------------------ */
 
 /* Whether the addresses are the `ips` of an annotation. Only these keep the network's addressPool; a claim's own addresses replace it. */
 static bool has_ips(const struct pool *pool, const struct alloc_row *row)
 {
-	return claim_sets(row, "interface.addresses") &&
-	       !claim_sets(row, "interface.addressPool") &&
+	return row_claim_sets(row, "interface.addresses") &&
+	       !row_claim_sets(row, "interface.addressPool") &&
 	       (row->is_of_limit.v ||
 		       (pool && str_equal(config_interface(pool->parameters)->address_pool,
 					row->config->interface->address_pool)));
@@ -157,7 +149,7 @@ static void adopt_parameters(
 	FOR_EACH_PARAMETER (at, &defaults) {
 		if (!parameter_follows(&at))
 			continue;
-		if (claim_sets(row, at.path))
+		if (row_claim_sets(row, at.path))
 			strlist_add(&config_learnt(config)->pinned, at.path);
 		else if (parameter_is_equal(config, &defaults, at.path))
 			strlist_add(&config_learnt(config)->of_pool, at.path);

@@ -129,10 +129,12 @@ struct netns_verify filter_expected_tables(
 {
 	const bool has_answers =
 		row->answers && row->answers->addresses.n > 0 && !row->answers->is_due.v;
+	const bool has_fence = row->answers && row->answers->fence.v && !row->answers->is_due.v;
 
 	return (struct netns_verify){
 		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,
 		.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL,
 		.answers = {has_answers, has_answers},
+		.fence = {has_fence, has_fence},
 	};
 }

@@ -137,14 +137,16 @@ static void change_sysctl(struct link_change *change, const struct sysctl_settin
 	rec_copy(&rec_sysctl_setting, entry, setting);
 }
 
-static void change_sysctls(struct alloc_row *row, const struct device_config *config)
+static void change_sysctls(struct alloc_row *row, struct device_config *config)
 {
 	const bool lacks_metric = learnt_of(config)->has_router_metric.v &&
 				  !learnt_of(row->config)->has_router_metric.v;
 	struct netns_sysctl before = {0}, now = {0};
+	struct alloc_row changed = *row;
 
-	link_sysctls(row->config, &before);
-	link_sysctls(config, &now);
+	changed.config = config;
+	link_sysctls(row, &before);
+	link_sysctls(&changed, &now);
 	LIST_FOR_EACH (const struct sysctl_setting, old, &before.settings)
 		if (!find_sysctl(now.settings.v, now.settings.n, old))
 			change_sysctl(row_change(row), &(struct sysctl_setting){old->family,
@@ -166,7 +168,7 @@ void follow_ipv6_reset(struct alloc_row *row)
 	struct link_change *change = row_change(row);
 	struct netns_sysctl all = {0};
 
-	link_sysctls(row->config, &all);
+	link_sysctls(row, &all);
 	LIST_FOR_EACH (struct sysctl_setting, setting, &all.settings) {
 		/* the MTU may be too small again by now */
 		setting->if_present = (struct rec_bool){true, true};
@@ -175,6 +177,20 @@ void follow_ipv6_reset(struct alloc_row *row)
 			!find_sysctl(change->sysctls.v, change->sysctls.n, setting))
 			change_sysctl(change, setting);
 	}
+	free(all.settings.v);
+}
+
+void follow_protections(struct alloc_row *row)
+{
+	static const char *const leaves[] = {
+		"forwarding", SYSCTL_LOCALNET, "accept_ra", "autoconf"};
+	struct netns_sysctl all = {0};
+
+	link_sysctls(row, &all);
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &all.settings)
+		if (setting->if_present.v && str_equal(setting->value, "0") &&
+			str_is_one_of(setting->leaf, leaves, ARRAY_SIZE(leaves)))
+			change_sysctl(row_change(row), setting);
 	free(all.settings.v);
 }
 

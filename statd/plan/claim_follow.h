@@ -28,5 +28,7 @@ int follow_describe(const struct node_config_spec *spec, const struct alloc_row 
 void follow_change(struct alloc_row *row, struct device_config *config);
 /* Adds all IPv6 sysctls of the link to row->change. */
 void follow_ipv6_reset(struct alloc_row *row);
+/* Adds the sysctls to row->change by which netclaim turns off forwarding and unasked IPv6. */
+void follow_protections(struct alloc_row *row);
 /* row->change, which is created if there is none. */
 struct link_change *row_change(struct alloc_row *row);

@@ -10,6 +10,7 @@
 
 #include "common/record/mp.h"
 #include "statd/plan/claim_annotation.h"
+#include "statd/plan/claim_final.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
 
@@ -332,16 +333,11 @@ int limits_check_row(
 	const struct limits_use use = {row->claim_namespace, &config, &own, false,
 		manager_type_parse(row->manager)->kinds == KIND_CHILD};
 	struct address_option chosen[MAX_LINK_ADDRESSES];
-	cleanup_free char *words = NULL;
 	size_t n_chosen = 0;
-	char *rest = NULL;
 
 	if (!pool || pool->limits.n == 0 || !row->claim_namespace)
 		return 0;
-	words = xstrdup(row->own_parameters ? row->own_parameters : "");
-	for (const char *word = strtok_r(words, " ", &rest); word;
-		word = strtok_r(NULL, " ", &rest))
-		strlist_add(&own, word);
+	row_list_own(row, &own);
 	LIST_FOR_EACH (const struct address_option, option, &interface.addresses)
 		if (!config_was_given(&config, option->address))
 			chosen[n_chosen++] = *option;

@@ -18,6 +18,7 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/plan/claim_capacity.h"
 #include "statd/plan/claim_fit.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_identity.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/plan/claim_limits.h"
@@ -447,6 +448,26 @@ static int check_keeps_filter(const struct making *m, const struct plan_item *it
 		item->result->device, pool_title_by_name(m->rules->pools, earlier).s);
 }
 
+static int check_final(const struct making *m, const struct pool *pool, const struct plan_item *item, const struct device *device,
+	struct err *err)
+{
+	cleanup_strlist struct strlist own = {0};
+	struct device_config given = {0};
+	const struct final_use use = {m->claim->metadata->namespace, &item->config, &given, &own,
+		address_pool_is_foreign(m->rules->pools, pool, config_interface(&item->config)->address_pool)};
+	int rc;
+
+	if (m->rules->is_command || !item->own_parameters)
+		return 0;
+	own_configs_list(&m->configs, item->result->request, &own);
+	annotation_list(item, &own);
+	own_configs_given(&m->configs, pool, item->result->request, &given);
+	limits_bind_vlan(device, &given);
+	rc = final_check(pool, &use, err);
+	rec_fini(&rec_device_config, &given);
+	return rc;
+}
+
 /* Gives the item its pool and its parameters. */
 static int settle_item(const struct making *m, struct plan_item *item, const struct device *device, struct err *err)
 {
@@ -468,7 +489,7 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 	plan_number_names(m->tables, m->plan, item);
 	limits_bind_vlan(device, &item->config);
 	if (plan_check_limits(pool, namespace, &m->configs, item, err) < 0 ||
-		plan_fit(pool, item, &candidate, err) != 0)
+		plan_fit(pool, item, &candidate, err) != 0 || check_final(m, pool, item, device, err) < 0)
 		return -1;
 	limits_bind_port(pool, namespace, &candidate, &item->config);
 	annotation_keep_routes(item, pool, m->rules->address_pools);

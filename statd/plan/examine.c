@@ -10,6 +10,7 @@
 #include "statd/addresses/claim_routes.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_limits.h"
 
 struct examining {
@@ -191,6 +192,21 @@ static int merge_in(const struct asking *a, const struct pool *pool, struct devi
 	return rc;
 }
 
+static int examine_final(const struct asking *a, const struct known_pool *known, const struct limits_use *limited, struct err *err)
+{
+	const char *address_pool = config_interface(limited->config)->address_pool;
+	struct device_config given = {0};
+	const struct final_use use = {limited->namespace, limited->config, &given, limited->own,
+		address_pool && json_is_true(json_object_get(known->address_pools, address_pool))};
+	int rc;
+
+	own_configs_given(a->all, &known->pool, a->name ? a->name : "", &given);
+	limits_bind_example(NULL, &known->examples, &given);
+	rc = final_check(&known->pool, &use, err);
+	rec_fini(&rec_device_config, &given);
+	return rc;
+}
+
 static void examine_limits(const struct examining *x, const struct asking *a)
 {
 	cleanup_strlist struct strlist own = {0};
@@ -207,7 +223,7 @@ static void examine_limits(const struct examining *x, const struct asking *a)
 		LIST_FOR_EACH (const struct example, example, &known->examples)
 			use.is_child &= example->manager->kinds == KIND_CHILD;
 		limits_bind_example(limits_find(&known->pool.limits, use.namespace), &known->examples, &config);
-		if (rc == 0 && limits_check(&known->pool, &use, &err) < 0)
+		if (rc == 0 && (limits_check(&known->pool, &use, &err) < 0 || examine_final(a, known, &use, &err) < 0))
 			add_request_mistake(x, a->name, err.message);
 		rec_fini(&rec_device_config, &config);
 	}

@@ -34,7 +34,7 @@ struct known_pool {
 	struct pool pool;
 	struct strlist classes;
 	struct examples examples; /* of its devices on any of these nodes */
-	json_t *address_pools;    /* of these nodes, as keys */
+	json_t *address_pools;    /* of these nodes: name -> address_pool_is_foreign() */
 };
 
 /* What is known beside the object. */

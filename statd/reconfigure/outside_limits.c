@@ -2,6 +2,8 @@
 #include "statd/reconfigure/outside_limits.h"
 
 #include "common/base/log.h"
+#include "statd/allocations/rows.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_limits.h"
 
 #define MAX_DESCRIBED 20
@@ -11,7 +13,8 @@ static char *describe(const struct statd *s, const struct alloc_row *row)
 {
 	struct err why;
 
-	if (limits_check_row(&s->config.spec.pools, row, &why) == 0)
+	if (limits_check_row(&s->config.spec.pools, row, &why) == 0 &&
+		(row_is_of_command(s, row) || final_check_row(&s->config.spec, row, &why) == 0))
 		return NULL;
 	return xasprintf("%s [claim %s/%s keeps device %s, but would be refused now]",
 		why.message, row->claim_namespace,

@@ -93,9 +93,10 @@ struct allocation {
 	struct lost_addresses lost; /* by STEP_FIND_LOST */
 	bool is_port_cut_off;       /* by STEP_VERIFY */
 	bool has_failed;
-	bool is_new;       /* this goal has inserted the row */
-	bool is_from_boot; /* its prepare began with row_is_from_boot() */
-	bool is_touched;   /* a manager may have changed the device */
+	bool has_chosen_mac; /* by its claim, so it must not be another's */
+	bool is_new;         /* this goal has inserted the row */
+	bool is_from_boot;   /* its prepare began with row_is_from_boot() */
+	bool is_touched;     /* a manager may have changed the device */
 	bool can_stay;  /* its manager has refused to free it, and a recover would undo that */
 	bool was_there; /* it may have been in the goal's sandbox before */
 	bool is_there;  /* its manager has attached it, or may still do so */

@@ -99,7 +99,7 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	struct filter_request filter;
 
 	filter_request_init(s, row, &filter);
-	link_sysctls(row->config, &sysctls);
+	link_sysctls(row, &sysctls);
 	if (sysctls.settings.n > 0)
 		request.sysctls = &sysctls;
 	if (present.rules.v && present.rules.v == wanted.rules.v &&
@@ -112,10 +112,15 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 		request.guard = &guard;
 	else if (filter_has_guard_table(row) && present.anti_spoofing.set)
 		kept.guard = guard.if_name;
-	if (row->answers && !row->answers->is_due.v && is_link_unchanged(&d->found, row))
-		request.answers = &answers;
-	else if (row->answers && !row->answers->is_due.v)
-		kept.answers = (struct rec_bool){true, true};
+	if (row_has_tables_of_pod(row) && !row->answers->is_due.v) {
+		const bool is_unchanged = is_link_unchanged(&d->found, row);
+
+		request.answers = is_unchanged ? &answers : NULL;
+		kept.answers =
+			(struct rec_bool){!is_unchanged && answers.addresses.n > 0, true};
+		kept.fence =
+			(struct rec_bool){!is_unchanged && answers.not_forwarding.n > 0, true};
+	}
 	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_INSPECT, &request,
 		&netns_fd, 0, on_namespace_read, d->s);
 	filter_request_fini(&filter);

@@ -29,6 +29,12 @@ static bool is_lease(const struct goal *g, const struct allocation *a)
 	return allocation_row(g, a)->leased != NULL;
 }
 
+static bool is_of_range(const struct goal *g, const struct allocation *a, size_t i)
+{
+	return !address_is_static(g, a, i) &&
+	       address_pool_has_ranges(row_address_pool(g->s, allocation_row(g, a)));
+}
+
 /* The span from the first to the last address that the pool has in this subnet. */
 static struct ip_span span_of_ranges(const struct address_pool *pool, struct ip_span subnet)
 {
@@ -58,7 +64,7 @@ static void add_witness(
 void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const char *mac,
 	const struct err *failure)
 {
-	struct ip_span subnet = {0}, range;
+	struct ip_span subnet = {0}, range = {0};
 	unsigned distance = 0;
 
 	a->search.doubt = NEW(struct address_doubt, .at = i, .failure = *failure);
@@ -66,7 +72,7 @@ void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const c
 	(void)snprintf(a->search.doubt->mac, sizeof(a->search.doubt->mac), "%s", mac);
 	str_sanitize(a->search.doubt->mac);
 	(void)ip_span_of_subnet(address_at(g, a, i), &subnet);
-	if (is_lease(g, a) && ip_parse(address_at(g, a, i), &range.first))
+	if (!is_of_range(g, a, i) && ip_parse(address_at(g, a, i), &range.first))
 		range.last = range.first;
 	else
 		range = span_of_ranges(row_address_pool(g->s, allocation_row(g, a)), subnet);
@@ -151,7 +157,8 @@ static int keep_address(struct goal *g, struct allocation *a, const char *why)
 		EVENT_ADDRESS_CONFLICT, note);
 	taken_set_answer(&g->s->address_turns.taken,
 		row_address_space(g->s, allocation_row(g, a)), address, NULL);
-	if (!is_lease(g, a))
+	g->gets_other_address = false;
+	if (is_of_range(g, a, doubt->at))
 		address_wants_set(&g->s->address_turns.wants, row_address_pool(g->s, row),
 			row->claim_namespace, row->claim_name, is_ipv6(address), false);
 	a->search.asked &= ~(1u << doubt->at);
@@ -188,6 +195,12 @@ static void decline_address(struct goal *g, struct allocation *a)
 	dhcp_decline_lease(g, a, &doubt->failure);
 }
 
+static void refuse_address(struct goal *g, struct allocation *a)
+{
+	taken_set_awaited(&g->s->address_turns.taken, address_at(g, a, a->search.doubt->at));
+	goal_fail(g, &a->search.doubt->failure);
+}
+
 int address_doubt_judge(
 	struct goal *g, struct allocation *a, const struct strmap *answers, bool is_last)
 {
@@ -197,7 +210,8 @@ int address_doubt_judge(
 	const size_t n_proxied = count_proxied(g, a, answers);
 	const bool is_alive = strmap_get(answers, address) != NULL;
 
-	if (!row_address_pool(g->s, allocation_row(g, a))) {
+	if (!address_is_static(g, a, doubt->at) &&
+		!row_address_pool(g->s, allocation_row(g, a))) {
 		goal_fail(g, &doubt->failure);
 		return -1;
 	}
@@ -212,9 +226,9 @@ int address_doubt_judge(
 			"no host answers a unicast to that MAC address, so the answer was from a switch's table");
 	if (!is_last && (!is_alive || n_proxied > 0 || a->search.round == 1))
 		return 0;
-	if (is_lease(g, a))
+	if (is_lease(g, a) && !address_is_static(g, a, doubt->at))
 		decline_address(g, a);
 	else
-		goal_fail(g, &doubt->failure);
+		refuse_address(g, a);
 	return -1;
 }

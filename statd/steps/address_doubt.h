@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Checks an answer that would stop a pod, because its range has no other address for it, or that would make
+ * Checks an answer that would stop a pod, because its address is static or its source has no other one, or that would make
  * it decline a DHCP lease. Two kinds of devices answer for hosts that do not exist:
  *
  *	a switch with ARP suppression  answers broadcasts from its table, but no host answers a unicast

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * The step that has netnsd correct the source of UDP answers in a pod (netnsd/tables/answer_table.c).
+ * The step that has netnsd correct the source of UDP answers in a pod (netnsd/tables/answer_table.c), and set the fence of its
+ * links (statd/plan/claim_fence.h).
  *
  * A manager names the addresses that need this because of its link. The pod has one table for the
  * addresses of all its rows, so the step runs once for a goal, when all links are up.
@@ -11,6 +12,7 @@
 #include "statd/steps/steps.h"
 
 #include "common/base/log.h"
+#include "statd/plan/claim_fence.h"
 #include "statd/upkeep/restore.h"
 
 /* With sourceRoutingOnly the kernel would answer a multicast by eth0. The link's first address of the
@@ -61,6 +63,7 @@ void answers_want(
 	const struct udp_answers *last = last_report(s, row->sandbox_id),
 				 *own = row->answers ? row->answers : &none;
 	const int64_t revision = MAX(own->revision.v, last ? last->revision.v : 0) + 1;
+	const struct rec_int fence = own->fence;
 
 	if (strlist_has_same(&own->addresses, &wanted->addresses) &&
 		(last ? strmap_equal(&last->direct, &wanted->direct)
@@ -70,8 +73,21 @@ void answers_want(
 		row->answers = xcalloc(1, sizeof(*row->answers));
 	rec_fini(&rec_udp_answers, row->answers);
 	rec_copy(&rec_udp_answers, row->answers, wanted);
+	row->answers->fence = fence;
 	row->answers->revision = (struct rec_int){revision, true};
 	row->answers->is_due = (struct rec_bool){true, true};
+}
+
+static void sort_texts(struct strlist *list)
+{
+	if (list->n > 0)
+		qsort((void *)list->v, list->n, sizeof(*list->v), str_compare_p);
+}
+
+bool row_has_tables_of_pod(const struct alloc_row *row)
+{
+	return row->answers &&
+	       (row->answers->revision.set || row->answers->addresses.n > 0 || fence_of(row));
 }
 
 struct udp_answers answers_of_sandbox(
@@ -83,11 +99,13 @@ struct udp_answers answers_of_sandbox(
 	for (size_t i = 0; last && i < last->direct.n; i++)
 		strmap_set(&all.direct, last->direct.v[i].key, last->direct.v[i].value);
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id)
-		if (row != without && row->answers)
+		if (row != without && row->answers) {
 			add_answers_of(row, &all);
-	if (all.addresses.n > 0)
-		qsort((void *)all.addresses.v, all.addresses.n, sizeof(*all.addresses.v),
-			str_compare_p);
+			fence_add_link(row, &all);
+		}
+	sort_texts(&all.addresses);
+	sort_texts(&all.not_forwarding);
+	sort_texts(&all.not_for_eth0);
 	return all;
 }
 
@@ -110,6 +128,9 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 		text = xasprintf(
 			"a UDP server that listens on all addresses may answer from the wrong one: %s",
 			err->message);
+	else if (err && fence_of(&row))
+		text = xasprintf("other hosts may reach the address of eth0 through it: %s",
+			err->message);
 	if (problem_set(&row, PROBLEM_UDP_ANSWERS, text)) {
 		allocation_changes_status(a, STATUS_DELAY_MS);
 		if (text)
@@ -117,8 +138,12 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 	}
 	if (!err)
 		row.answers->is_due = (struct rec_bool){0};
-	if (!err && row.answers->addresses.n == 0 && !last_report(g->s, row.sandbox_id))
+	if (!err && row.answers->addresses.n == 0 && !last_report(g->s, row.sandbox_id)) {
+		const struct udp_answers rest = {.fence = row.answers->fence};
+
 		row_drop_answers(&row);
+		row.answers = rest.fence.set ? xmemdup(&rest, sizeof(rest)) : NULL;
+	}
 	(void)allocation_put(g, a, &row);
 	a->due &= ~DUE(STEP_ANSWERS);
 	restoration_see_table(g, a);
@@ -164,7 +189,8 @@ void answers_remove(struct goal *g, const struct alloc_row *row)
 	struct rpc_conn *netnsd = peer_conn(&g->s->peers, PEER_NETNSD);
 	struct udp_answers rest;
 
-	if (!row->answers || netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
+	if (!row_has_tables_of_pod(row) || netns_fd < 0 || !netnsd ||
+		!row_is_of_command(g->s, row))
 		return;
 	rest = answers_of_sandbox(g->s, row->sandbox_id, row);
 	(void)rpc_start(g->s->loop, netnsd, API_NETNS_ANSWERS, &rest, &netns_fd, 0,

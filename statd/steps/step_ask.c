@@ -38,7 +38,8 @@ static const uint64_t rounds_ms[][N_ROUNDS] = {
 	[PACE_DOUBT] = {0, 32, 200, 900},
 };
 
-#define MAX_SKIPPED 256 /* for one device: more than a /24 has */
+#define PLUGIN_DOUBTS_AFTER 3   /* of its addresses for which one host has answered */
+#define MAX_SKIPPED         256 /* for one device: more than a /24 has */
 #define MAX_SILENCE_MS                                                                         \
 	10000 /* an attach asks anew after that, since the kernel may forget an answer */
 #define CARRIER_MS       5000 /* a copper port negotiates for some seconds */
@@ -191,6 +192,11 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 	struct err err;
 
 	str_sanitize(why);
+	if (address_is_static(g, a, i) && address_must_be_free(g, a, i)) {
+		(void)address_refuse(g, a, i, why, &err);
+		address_doubt_begin(g, a, i, mac, &err);
+		return 1;
+	}
 	if (address_is_static(g, a, i)) {
 		address_report_conflict(g, a, i, why);
 		a->search.asked &= ~(1u << i);
@@ -210,7 +216,8 @@ static int take_conflict(struct goal *g, struct allocation *a, size_t i, const c
 	if ((a->search.n_skipped < MAX_SKIPPED ? address_skip(g, a, i, why, &err)
 					       : give_up_asking(g, a, &err)) == 0)
 		return 1;
-	if (!address_pool_has_ranges(pool)) {
+	if (!address_pool_has_ranges(pool) &&
+		taken_count_answers(&g->s->address_turns.taken, mac) < PLUGIN_DOUBTS_AFTER) {
 		goal_fail(g, &err);
 		return -1;
 	}
@@ -240,7 +247,20 @@ static int take_answers(struct goal *g, struct allocation *a, const struct strma
 
 /* --- the rounds --------------------------------------------------------------------------- */
 
-/* Silence proves nothing without a carrier. A static address is the user's decision. */
+/* Silence proves nothing without a carrier. But a link that asks alone has waited for one already, and may get it only from
+ * another pod's link. Such a link, and a static address, are probed by the watch when the carrier comes. */
+static bool needs_carrier(const struct goal *g, const struct allocation *a)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct address_pool *pool = row_address_pool(g->s, row);
+
+	/* a DHCP server has just answered, so the link works without reporting a carrier */
+	if (asks_only_for_static(g, a) || row->leased)
+		return false;
+	return g->now.step == STEP_ASK || (pool && pool->conflict_detection.v) ||
+	       row_has_ordinal_address(g->s, row);
+}
+
 static void wait_for_carrier(struct goal *g, struct allocation *a, const char *link)
 {
 	struct err err;
@@ -390,8 +410,7 @@ static void on_answers(struct goal *g, struct allocation *a, const struct err *e
 		address_check_failed(g, a, err);
 		return;
 	}
-	/* a DHCP server has just answered, so the link works without reporting a carrier */
-	if (r->no_carrier && !asks_only_for_static(g, a) && !allocation_row(g, a)->leased) {
+	if (r->no_carrier && needs_carrier(g, a)) {
 		wait_for_carrier(g, a, r->no_carrier);
 		return;
 	}

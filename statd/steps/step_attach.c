@@ -27,6 +27,7 @@
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/probes/probes.h"
+#include "statd/plan/claim_fence.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/inspection.h"
 #include "statd/upkeep/routers.h"
@@ -139,7 +140,10 @@ static void take_answer(struct goal *g, struct allocation *a,
 		lease_see_new_link(a, &row);
 	if (r->answers)
 		answers_want(g->s, &row, r->answers);
+	fence_follow(&row, stage == LINK_IN_USE);
 	is_other = take_device(&row, r);
+	if (!is_down && !row.attached_ms.set)
+		files_open_gate(g, a, &row);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
@@ -421,7 +425,11 @@ void step_sysctl(struct goal *g, struct allocation *a)
 		if (!is_new || !row->change->sysctls.v[i].value)
 			LIST_ADD(&request.settings, row->change->sysctls.v[i]);
 	if (is_new)
-		link_sysctls(row->config, &request);
+		link_sysctls(row, &request);
+	LIST_FOR_EACH (const struct sysctl_setting, setting, &request.settings)
+		if (str_equal(setting->leaf, "forwarding") &&
+			fence_stops_ipv6(&g->s->tables, row))
+			request.stops_ipv6_forwarding = (struct rec_bool){true, true};
 	allocation_fds(g, a, fds);
 	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, fds, on_sysctls_set);
 	free(request.settings.v);

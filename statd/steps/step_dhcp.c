@@ -183,8 +183,8 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	a->wait_ms = now_ms();
 }
 
-/* The earlier pod of a StatefulSet may still have this MAC address, and would neither see the
- * question nor send its answer. So a child asks with another one; a function may be unable to. */
+/* The earlier pod of a StatefulSet may still have this MAC address, and a claim may choose any host's. These would neither see
+ * the question nor send their answer. So a child asks with another one; a function may be unable to. */
 static char *mac_for_asking(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
@@ -192,7 +192,7 @@ static char *mac_for_asking(const struct goal *g, const struct allocation *a)
 
 	if (!(a->due & DUE(STEP_ASK_ALONE)) || !config_mac(row->config) ||
 		manager_type_parse(row->manager)->kinds != KIND_CHILD ||
-		!row_has_ordinal_address(g->s, row))
+		!(row_has_ordinal_address(g->s, row) || a->has_chosen_mac))
 		return NULL;
 	mac = xstrdup(config_mac(row->config));
 	mac[1] = mac[1] == '2' ? '6' : '2'; /* locally administered, unicast */
@@ -211,6 +211,7 @@ void step_visit_attach(struct goal *g, struct allocation *a)
 	int fds[2];
 
 	alloc.config = config_without_addresses(row->config, &bare);
+	bare.interface.stays_down = (struct rec_bool){0};
 	if (mac)
 		bare.interface.mac = mac;
 	allocation_fds(g, a, fds);
@@ -442,7 +443,8 @@ static void take_lease(
 	}
 	a->search = (struct address_search){
 		.since_ms = a->search.n_skipped > 0 ? a->search.since_ms : now_ms(),
-		.asked = 1u << index_of_lease(allocation_row(g, a)->config),
+		.asked = (a->aim == AIM_PREPARED ? a->search.asked : 0) | /* static ones */
+			 1u << index_of_lease(allocation_row(g, a)->config),
 		.n_skipped = a->search.n_skipped};
 	a->due |= probe;
 }

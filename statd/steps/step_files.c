@@ -8,7 +8,10 @@
  * content changes, and increases its generation then. A container that runs keeps the file that it
  * was started with.
  *
- * The claim's record has this, too. So if draplugind does not run at that moment, or this process
+ * The gate of the containers (common/wire/claim_files.h) opens with the first attach. No container that nrihookd admits needs
+ * that, so the attach does not wait for it. It is in no record: all gates are written whenever draplugind connects.
+ *
+ * The claim's record has that its files are due. So if draplugind does not run at that moment, or this process
  * ends, the files are written when draplugind connects again.
  */
 #include "statd/steps/steps.h"
@@ -34,8 +37,16 @@ void files_write_soon(struct goal *g, struct allocation *a)
 		a->due |= DUE(STEP_FILES);
 }
 
-static void set_written(struct goal *g, const struct node_claim *claim)
+void files_open_gate(struct goal *g, struct allocation *a, const struct alloc_row *row)
 {
+	if (!row_is_of_command(g->s, row) && peer_conn(&g->s->peers, PEER_DRAPLUGIND))
+		a->claim->chores |= DUE(STEP_FILES);
+}
+
+static void set_written(struct goal *g, struct node_claim *claim, bool is_attach)
+{
+	if (is_attach)
+		claim->chores &= ~DUE(STEP_FILES);
 	FOR_EACH_ALLOCATION (a, g) {
 		struct alloc_row row;
 
@@ -43,6 +54,7 @@ static void set_written(struct goal *g, const struct node_claim *claim)
 			continue;
 		allocation_take(g, a, &row);
 		row.files_due = (struct rec_bool){0};
+		a->due &= ~DUE(STEP_FILES);
 		(void)allocation_put(g, a, &row);
 	}
 }
@@ -53,7 +65,7 @@ static void on_written(struct goal *g, struct allocation *first, const struct er
 	struct err wrapped;
 
 	if (!err) {
-		set_written(g, first->claim);
+		set_written(g, first->claim, first->aim == AIM_ATTACHED);
 		return;
 	}
 	if (needs_files(g, first)) {
@@ -68,6 +80,8 @@ static void on_written(struct goal *g, struct allocation *first, const struct er
 			F("pod", allocation_row(g, first)->pod_uid), F("err", err->message)),
 		device_has_files(allocation_row(g, first)->prepared)
 			? "no container of the claim can start until its device is back"
+		: !allocation_row(g, first)->files_due.v
+			? "the pod's containers may be unable to restart while nrihookd is away"
 			: "the metadata of the pod's containers lacks the addresses of their interfaces");
 	/* a runtime may be waiting, and draplugind would not answer for the others either */
 	FOR_EACH_ALLOCATION (a, g)
@@ -81,9 +95,6 @@ void step_files(struct goal *g, struct allocation *a)
 	struct claim_prepare_result prepared;
 	const struct claim_changed request = {&claim, &prepared};
 
-	if (!allocation_row(g, a)
-			->files_due.v) /* the call for another device has written them */
-		return;
 	rows_result(&g->s->tables, claim.uid, &prepared);
 	goal_call(g, PEER_DRAPLUGIND, API_CLAIM_CHANGED, &request, NULL, on_written);
 	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &prepared);

@@ -268,7 +268,7 @@ static bool has_autoconf(const struct alloc_row *row)
 	struct netns_sysctl sysctls = {0};
 	bool is_on = true;
 
-	link_sysctls(row->config, &sysctls);
+	link_sysctls(row, &sysctls);
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &sysctls.settings)
 		if (setting->family.v == SYSCTL_IPV6 && strcmp(setting->value, "0") == 0 &&
 			(strcmp(setting->leaf, "autoconf") == 0 ||

@@ -6,7 +6,8 @@
  *	of a range     is replaced
  *	of an ordinal  fails this try: the pod waits for it
  *	of a plugin    fails this try: the plugin is asked again
- *	of the claim   is refused if the node has it in the device's network, and else reported
+ *	of the claim   is refused, as is one that the configuration or another pod has
+ *	of its class   is refused if the node has it in the device's network, and else reported
  *
  * A next hop may be the pod itself, as a router. So the pod gets that address if its source has no
  * other one, and no host answers for it.
@@ -18,8 +19,13 @@
 
 #include "common/base/log.h"
 #include "common/record/check.h"
+#include "statd/addresses/address_holders.h"
+#include "statd/addresses/claim_defaults.h"
+#include "statd/addresses/link_sysctls.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/allocations/addresses.h"
+#include "statd/allocations/rows.h"
+#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
 
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
@@ -62,6 +68,23 @@ void address_report_conflict(struct goal *g, struct allocation *a, size_t i, con
 	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
 	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
 		EVENT_ADDRESS_CONFLICT, note);
+}
+
+bool address_must_be_free(const struct goal *g, const struct allocation *a, size_t i)
+{
+	const struct alloc_row *row = allocation_row(g, a);
+
+	return row_must_have_free_address(&g->s->config.spec, row,
+		&config_interface(row->config)->addresses.v[i].address->prefix);
+}
+
+int address_refuse(const struct goal *g, const struct allocation *a, size_t i, const char *why,
+	struct err *err)
+{
+	(void)err_set(err, ERR_CONFLICT,
+		"device %s cannot have the static address %s, because %s",
+		allocation_row(g, a)->device_name, address_at(g, a, i), why);
+	return err_advise(err, "Choose a free address.");
 }
 
 static int replace(struct goal *g, struct allocation *a, const struct address_pool *pool,
@@ -111,29 +134,47 @@ int address_skip(
 
 /* --- the survey --------------------------------------------------------------------------- */
 
+/* Pods of other networks may be on another wire. If they are not, they answer a probe. */
+static bool is_on_same_wire(const struct alloc_row *a, const struct alloc_row *b)
+{
+	return str_equal(a->logical_pool, b->logical_pool) ||
+	       (a->prepared->parent && str_equal(a->prepared->parent, b->prepared->parent)) ||
+	       (a->prepared->part_of && str_equal(a->prepared->part_of, b->prepared->part_of));
+}
+
+/* Returns 1 if other hosts need not be asked for the address. */
 static int check_static(struct goal *g, struct allocation *a, size_t i,
 	const struct device_survey_result *survey, struct err *err)
 {
-	const char *address = address_at(g, a, i),
-		   *link = strmap_get(&survey->holders, address);
-	const struct alloc_row *rival = row_find_rival(g->s, allocation_row(g, a), address);
+	const struct alloc_row *row = allocation_row(g, a);
+	const struct rec_ip *address = config_interface(row->config)->addresses.v[i].address;
+	const char *link = strmap_get(&survey->holders, address->text);
+	const struct alloc_row *rival = row_find_rival(g->s, row, address->text);
+	const bool must_be_free = address_must_be_free(g, a, i);
+	const bool is_of_tenant = must_be_free && !row_is_of_command(g->s, row) &&
+				  row_claim_sets(row, "interface.addresses");
+	const bool is_of_same_pod = rival && str_equal(rival->pod_uid, row->pod_uid);
 	cleanup_free char *why = NULL;
-	struct ip ip = {0};
 
-	(void)ip_parse(address, &ip);
-	if (link && strlist_has(&survey->shared, address))
+	if (link && strlist_has(&survey->shared, address->text))
 		return err_field(err,
 			"parameters.interface.addresses: the node has %s itself, on %s in the network of device %s: choose another address",
-			address, link, allocation_row(g, a)->device_name);
+			address->text, link, row->device_name);
 	if (link)
 		why = xasprintf("the node has it on %s", link);
-	else if (rival)
-		why = xasprintf("device %s of this node has it, too", rival->device_name);
-	else if (ip_set_has(&g->s->address_turns.taken.next_hops, ip))
+	else if (ip_set_has(&g->s->address_turns.taken.next_hops, ip_of(&address->prefix)))
 		why = xstrdup("the node uses it as a next hop");
+	else if (is_of_tenant)
+		why = address_configured_holder(&g->s->config, row, address);
+	if (why && is_of_tenant)
+		return address_refuse(g, a, i, why, err);
+	if (rival && !why)
+		why = xasprintf("device %s of this node has it, too", rival->device_name);
+	if (rival && must_be_free && !is_of_same_pod && is_on_same_wire(row, rival))
+		return address_refuse(g, a, i, why, err);
 	if (why)
 		address_report_conflict(g, a, i, why);
-	return why ? 1 : 0;
+	return why && (!must_be_free || link || is_of_same_pod);
 }
 
 /* Whether the address is a next hop of the node, and the only one that the pod's source gives it. */
@@ -171,18 +212,21 @@ static int skip_those_of_node(struct goal *g, struct allocation *a)
 	return n_skipped > 0;
 }
 
-/* Whether other hosts are asked for the address. A plugin may know its network, so only on request. No ledger has the
- * addresses of a StatefulSet, so only the wire shows that a pod of another node still has one from an earlier range. */
-static bool is_asked_for(const struct alloc_row *row, const struct address_pool *pool,
-	const char *address, bool is_static, bool is_near)
+/* The network's decision also holds for the static addresses that replace those of its range. */
+static struct rec_bool conflict_detection_of(const struct statd *s, const struct alloc_row *row)
 {
-	if (pool && pool->conflict_detection.set)
-		return pool->conflict_detection.v;
-	if (pool && !is_static &&
-		address_pool_range_of_pod(
-			pool, row->claim_namespace, row->pod_name, is_ipv6(address)))
-		return true;
-	return is_near && (is_static || address_pool_has_ranges(pool));
+	const struct address_source source = source_of_row(&s->config.spec, row);
+	const struct address_pool *pool = source.pool ? source.pool : source.of_network;
+
+	return pool ? pool->conflict_detection : (struct rec_bool){0};
+}
+
+/* Whether other hosts are asked for the address. A dummy link has none of its own to ask. */
+static bool is_asked_for(const struct statd *s, const struct alloc_row *row, bool is_near)
+{
+	const struct rec_bool is_wanted = conflict_detection_of(s, row);
+
+	return is_wanted.set ? is_wanted.v : is_near || link_is_wired(row);
 }
 
 static void choose_questions(
@@ -204,7 +248,7 @@ static void choose_questions(
 			return;
 		}
 		if (rc > 0 ||
-			!(is_asked_for(row, pool, address_at(g, a, i), is_static, is_near) ||
+			!(is_asked_for(g->s, row, is_near) ||
 				(!is_static && taken_is_next_hop(&g->s->address_turns.taken,
 						       address_at(g, a, i)))))
 			continue;
@@ -212,9 +256,14 @@ static void choose_questions(
 		is_far = !is_near || (pool && pool->address_space);
 		if (is_far && config_driver(row->config)) /* it has no link that could ask */
 			continue;
+		/* the kubelet tries until it succeeds, so one late answer must not count as the host's end */
+		if (taken_is_awaited(&g->s->address_turns.taken, address_at(g, a, i)))
+			a->search.pace = PACE_DOUBT;
 		a->search.asked |= 1u << i;
 		has_far |= is_far;
 	}
+	if (has_far && pool && pool->dhcp) /* the visit for the lease asks for them, too */
+		return;
 	a->due |= has_far ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)
 			  : DUE_IF(a->search.asked, STEP_ASK);
 }
@@ -224,10 +273,21 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 {
 	const struct device_survey_result *survey = result;
 	struct taken_addresses *taken = &g->s->address_turns.taken;
+	struct err refusal;
 	int rc;
 
 	if (err) {
 		address_check_failed(g, a, err);
+		return;
+	}
+	if (survey->mac_holder) {
+		(void)err_set(&refusal, ERR_CONFLICT,
+			"device %s cannot have the MAC address %s, because %s",
+			allocation_row(g, a)->device_name,
+			config_mac(allocation_row(g, a)->config), survey->mac_holder);
+		(void)err_advise(&refusal, "Choose another address.");
+		str_sanitize(refusal.message);
+		goal_fail(g, &refusal);
 		return;
 	}
 	if (!a->search.hash.set || survey->hash.v != a->search.hash.v)
@@ -242,10 +302,17 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 		choose_questions(g, a, survey);
 }
 
+bool row_needs_mac_survey(const struct statd *s, const struct alloc_row *row)
+{
+	return manager_type_parse(row->manager)->kinds != KIND_LINK &&
+	       !row_is_of_command(s, row) && row_must_have_free_mac(&s->config.spec, row);
+}
+
 void step_survey(struct goal *g, struct allocation *a)
 {
 	struct device_alloc alloc = row_alloc(allocation_row(g, a));
-	const struct device_survey request = {&alloc, g->s->address_turns.taken.hash};
+	const struct device_survey request = {
+		&alloc, g->s->address_turns.taken.hash, {a->has_chosen_mac, a->has_chosen_mac}};
 
 	if (!manager_can(g, a, ABILITY_SURVEY)) {
 		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),

@@ -144,6 +144,8 @@ static bool may_restore_tables(struct goal *g, struct allocation *a)
 		has_filter ? "removed netclaim's nftables rules with the pod's packet filter"
 		: filter_bandwidth(row).set
 			? "removed netclaim's nftables rules, which limit the pod's bandwidth"
+		: row->answers && row->answers->addresses.n == 0
+			? "removed netclaim's nftables rules, which keep the pod from being a router"
 			: "removed netclaim's nftables rules, which give UDP answers the right source";
 
 	if (problem_find(row, PROBLEM_FILTER)) /* the last try has failed, and is reported */
@@ -181,7 +183,7 @@ static void on_tables_verified(struct goal *g, struct allocation *a, const struc
 	if (row.filter && (err->kind == ERR_NOT_FOUND ||
 				  !filter_is_unknown(&g->s->config.spec.pools, &row)))
 		row.filter->rules.v = 0;
-	if (row.answers)
+	if (row_has_tables_of_pod(&row))
 		row.answers->is_due = (struct rec_bool){true, true};
 	a->due |= DUE_IF(filter_bandwidth(&row).set, STEP_GUARD);
 	(void)allocation_put(g, a, &row);
@@ -195,8 +197,9 @@ static void find_missing(struct goal *g, struct allocation *a, const int *fds)
 	char member[BOND_NAME_SIZE];
 	const struct netns_verify request = filter_expected_tables(row, member);
 
-	if (!request.filter && !request.guard && !request.answers.v) {
-		if (!row->filter && !row->answers) /* the configuration no longer has any */
+	if (!request.filter && !request.guard && !request.answers.v && !request.fence.v) {
+		/* the configuration no longer has any */
+		if (!row->filter && !row_has_tables_of_pod(row))
 			restoration_end(g, a, OWN_TABLES);
 		continue_with(g, a, TABLES_UNWANTED);
 		return;

@@ -90,6 +90,8 @@ step_fn step_socket;
 step_fn step_files;
 /* Makes the step due if the allocation's row says that its files are out of date. */
 void files_write_soon(struct goal *g, struct allocation *a);
+/* At the row's first attach: has the files written after this goal. */
+void files_open_gate(struct goal *g, struct allocation *a, const struct alloc_row *row);
 
 /* step_address.c: pools whose addresses come from a plugin */
 step_fn step_address;
@@ -106,6 +108,13 @@ int address_skip(
 	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err);
 /* For a static address that is taken, which stays. */
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
+/* Whether the static address is refused if another host has it. */
+bool address_must_be_free(const struct goal *g, const struct allocation *a, size_t i);
+/* Fills err, and returns -1. */
+int address_refuse(const struct goal *g, const struct allocation *a, size_t i, const char *why,
+	struct err *err);
+/* Whether the node is asked if it knows the row's MAC address as another's. */
+bool row_needs_mac_survey(const struct statd *s, const struct alloc_row *row);
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
@@ -143,3 +152,5 @@ struct udp_answers answers_of_sandbox(
 /* Takes a manager's report into a row that has its sandbox, and marks the step as due if the pod's table must change. */
 void answers_want(
 	const struct statd *s, struct alloc_row *row, const struct udp_answers *wanted);
+/* Whether the row has a part in the tables that this step sets. */
+bool row_has_tables_of_pod(const struct alloc_row *row);

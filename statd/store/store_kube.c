@@ -400,5 +400,6 @@ struct store *store_kube_new(uv_loop_t *loop, struct kube *kube, const char *nod
 	s->base.ops = &kube_ops;
 	s->base.description = xasprintf("API server %s", kube_description(kube));
 	s->node_name = xstrdup(node_name);
+	kube_list_pods_as_node(kube, node_name);
 	return &s->base;
 }

@@ -5,6 +5,7 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
+#include "statd/plan/claim_fence.h"
 #include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
@@ -84,14 +85,16 @@ static int64_t half_hash_of(const struct strlist *subnets)
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
 	cleanup_strlist struct strlist addresses = {0};
-	int64_t configured, services;
+	const struct strlist *nodes = &s->config.node_addresses;
+	int64_t configured, services, of_nodes;
 
 	if (!config_has_routing(row->config))
 		return row->cluster_hash;
 	watch_services(s);
 	list_service_addresses(s, &addresses);
+	of_nodes = nodes->n > 0 ? half_hash_of(nodes) : 0;
 	configured = (half_hash_of(&s->config.spec.cluster_subnets) + half_hash_of(&addresses) +
-			     s->config.spec.nodes_via_eth0.v) %
+			     s->config.spec.nodes_via_eth0.v + of_nodes) %
 		     HALF_HASHES;
 	services = services_are_unknown(s) ? row->cluster_hash.v % HALF_HASHES
 					   : half_hash_of(&s->service_subnets.subnets);
@@ -191,6 +194,8 @@ void link_describe(struct goal *g, struct allocation *a)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	if (can_follow(g->s, &row))
 		follow_parameters(g, a, &row);
+	if (row.state.v == STATE_ATTACHED)
+		fence_follow(&row, true);
 	(void)allocation_put(g, a, &row);
 }
 
@@ -201,7 +206,8 @@ bool row_is_behind(struct statd *s, const struct alloc_row *row)
 	struct err err;
 	bool differs;
 
-	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
+	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED) ||
+		(row->state.v == STATE_ATTACHED && fence_is_outdated(row)))
 		return true;
 	if (!can_follow(s, row))
 		return false;
@@ -220,7 +226,7 @@ struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *r
 	const struct row_filter present = filter_present(row);
 	struct netns_sysctl sysctls = {0};
 
-	link_sysctls(row->config, &sysctls);
+	link_sysctls(row, &sysctls);
 	free(sysctls.settings.v);
 	return (struct link_facts){
 		.has_sysctls = sysctls.settings.n > 0,
@@ -258,7 +264,7 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 bool row_has_tables_in_pod(const struct alloc_row *row)
 {
 	return config_has_routing(row->config) || (row->config && row->config->rules.n > 0) ||
-	       row->filter || filter_bandwidth(row).set;
+	       row->filter || filter_bandwidth(row).set || fence_of(row);
 }
 
 void link_compare(struct goal *g, struct allocation *a)
@@ -372,6 +378,7 @@ void attach_add_cluster(
 	strlist_add_all(&to->cluster_subnets, configured);
 	strlist_add_all(&to->cluster_subnets, &s->service_subnets.subnets);
 	list_service_addresses(s, &to->service_addresses);
+	strlist_add_all(&to->node_addresses, &s->config.node_addresses);
 	if (s->config.spec.nodes_via_eth0.v)
 		to->has_nodes = (struct rec_bool){true, true};
 	to->guess_pods = (struct rec_bool){configured->n == 0, configured->n == 0};
@@ -386,5 +393,6 @@ void attach_drop_cluster(struct device_attach *request)
 {
 	strlist_fini(&request->cluster_subnets);
 	strlist_fini(&request->service_addresses);
+	strlist_fini(&request->node_addresses);
 	free(request->others.v);
 }

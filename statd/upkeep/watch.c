@@ -232,6 +232,8 @@ static void take_look(struct watched *w, const struct look_findings *found)
 	restore_soon(s, w->key,
 		(found->lacks_address.v ? MISSING_ADDRESS : 0) |
 			(found->lacks_table.v ? MISSING_TABLE : 0));
+	if (found->has_old_copy.v && config_has_routing(row->config))
+		settle_soon(s, row->claim_uid)->chores |= DUE(STEP_TABLES);
 	if (!row_may_be_probed(s, row) || w->is_mute || found->lacks_address.v ||
 		problem_find(row, PROBLEM_CONFLICT))
 		probes_cancel(take_ptr(w->probe));

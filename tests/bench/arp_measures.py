@@ -28,8 +28,6 @@ class OfNetclaim:
 
     def configure(self, interval):
         self.lan.make_room(self.count)
-        if "range" in self.lan.network:
-            self.lan.network["conflictDetection"] = True  # as for a range in the node's subnet
         self.node.start(interval)
 
     def start(self):

@@ -23,12 +23,13 @@ PLUGINS = "/usr/lib/cni"
 SANDBOX_SECONDS = 0.1
 OTHERS = 8  # claims that are prepared at the same time as the one that is timed
 LAN = {"subnet": "192.0.2.0/24", "rangeStart": "192.0.2.100"}
-OUTSIDE = {"name": "outside", "ranges": [{"subnet": "172.20.0.0/24"}]}
+FAR = [{"subnet": "172.20.0.0/24"}]
+OUTSIDE = {"name": "outside", "ranges": FAR, "conflictDetection": False}
 POOLS = [
     OUTSIDE,
     {"name": "lan", "ranges": [LAN]},
     {"name": "unasked", "ranges": [LAN], "conflictDetection": False},
-    OUTSIDE | {"name": "by-device", "conflictDetection": True},
+    {"name": "by-device", "ranges": FAR},
 ]
 HOST = types.SimpleNamespace(path=f"/proc/{os.getpid()}/ns/net")
 
@@ -174,13 +175,13 @@ def lan(report, chosen):
                 times[pool["name"]].append(start_of_a_pod(new, pool["name"]))
             for pool in "unasked", "lan":
                 times["behind", pool].append(prepare_behind(new, pool))
-    released, outside = f"outside the node's subnets, {version}", "outside the node's subnets"
+    released, outside = f"outside, unasked, {version}", "outside, conflictDetection: false"
     rows = [
         (released, times["released"], None),
         (outside, times["outside"], released),
         ("in its subnet, conflictDetection: false", times["unasked"], outside),
         ("in its subnet", times["lan"], outside),
-        ("outside, conflictDetection: true", times["by-device"], outside),
+        ("outside the node's subnets", times["by-device"], outside),
     ]
     report.latencies("lan", "Prepare and RunPodSandbox of a macvlan with an address", rows)
     quiet = f"behind {OTHERS} claims that ask no one"

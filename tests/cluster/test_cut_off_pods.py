@@ -140,7 +140,10 @@ def test_node_config_that_was_made_by_hand(real_node, world):
 
     real_node.patch_config({"networks": [MISTYPED]})
     _, message = real_node.wait_conditions("Valid", "PodsCutOff")
-    assert "network lan has 1 pod" in message and SILENT in message
+    assert (
+        "network lan has pods that a change has left without a router" in message
+        and SILENT in message
+    )
     assert real_node.conditions()["Stalled"][0] == "True" and not reaches(pod, OUTSIDE[0])
 
     world.peer.ip(f"address add {SILENT}/24 dev {LAN}")

@@ -88,9 +88,10 @@ def tables(pod):
 
 
 def all_tables(pod):
-    """As nft(8) reads them."""
+    """As nft(8) reads them, but for the fence that nearly every pod has."""
     listed = json.loads(pod.run("nft", "-j", "list", "tables"))["nftables"]
-    return sorted(f"{t['table']['family']} {t['table']['name']}" for t in listed if "table" in t)
+    names = {f"{t['table']['family']} {t['table']['name']}" for t in listed if "table" in t}
+    return sorted(names - {"inet netclaim-pod-is-no-router"})
 
 
 def tamper(node, *injections):

@@ -25,6 +25,17 @@ def unshare(flags):
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
 
 
+@contextlib.contextmanager
+def entered(path):
+    """This thread is in the network namespace meanwhile. Sockets that it makes stay there."""
+    with open("/proc/thread-self/ns/net", "rb") as own, open(path, "rb") as other:
+        assert _libc.setns(other.fileno(), CLONE_NEWNET) == 0
+        try:
+            yield
+        finally:
+            _libc.setns(own.fileno(), CLONE_NEWNET)
+
+
 class Netns:
     """A new network namespace; of_user: owned by a new user namespace, as a user-namespaced pod's."""
 
@@ -78,15 +89,8 @@ class Netns:
         finally:
             os.close(inside)
 
-    @contextlib.contextmanager
     def entered(self):
-        """This thread is inside meanwhile. Sockets that it makes stay there."""
-        with open("/proc/thread-self/ns/net", "rb") as own:
-            assert _libc.setns(self.fd, CLONE_NEWNET) == 0
-            try:
-                yield
-            finally:
-                _libc.setns(own.fileno(), CLONE_NEWNET)
+        return entered(self.path)
 
     def open_socket(self, protocol=socket.NETLINK_ROUTE):
         """A netlink socket inside, the caller's to close: what netnsd makes."""

@@ -57,6 +57,11 @@ OUTSIDE = ("198.51.100.7", "2001:db8:ff::7")  # the peer again: only a default r
 ARP_OF_A_ROUTER = ("net.ipv4.conf.all.arp_ignore=1", "net.ipv4.conf.all.arp_announce=2")
 FORWARDING = ("net.ipv4.ip_forward=1", "net.ipv6.conf.all.forwarding=1")
 
+# What a sandbox inherits: every node forwards, and kube-proxy sets route_localnet. k3s, whose
+# network is flannel, also passes on the sysctls of IPv6.
+INHERITED = ("ipv4/ip_forward", "ipv4/conf/all/route_localnet")
+INHERITED_ON_K3S = (*INHERITED, "ipv6/conf/all/forwarding")
+
 ARP_LIMIT = 15  # packets a second: the default of dynamic ARP inspection
 
 # kube-proxy forwards no invalid packet. Cilium and Calico drop foreign sources of a pod.
@@ -216,6 +221,9 @@ def add_pod_network(pod, node=None, kind="cilium", own=None):
         own = (f"10.244.{8 + number % 4}.{1 + number % 250}", f"fd00:244::8:{number % 250:x}01")
     own = own or (f"10.244.{1 + number // 250}.{1 + number % 250}", f"fd00:244::1:{number:x}")
     end = f"pod{number}"
+    with nsfd.entered(pod.path):
+        for name in INHERITED_ON_K3S if kind == "flannel" else INHERITED:
+            pathlib.Path("/proc/sys/net", name).write_text("1")
     plugins = {"cilium": _cilium, CILIUM_BPF: _cilium_bpf, "calico": _calico, "flannel": _flannel}
     on_node, in_pod = plugins[kind](end, own)
     # Cilium makes the pair on the node, so no link that moves into the pod has the index of eth0.

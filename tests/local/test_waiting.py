@@ -43,25 +43,6 @@ def test_pod_with_eight_slow_devices_starts(cluster):
     assert lan_pods.events_of(cluster, pod, "AttachFailed") == []
 
 
-def test_second_pod_of_a_claim_waits_and_says_why(cluster):
-    create_claim(cluster, "shared", {"podIfName": "net1"})
-    first = create_pod(cluster, "first", claim="shared")
-    lan_pods.wait_running(cluster, "first")
-    create_pod(cluster, "second", claim="shared")
-
-    def says_why():
-        events = cluster.kubectl("events", "--for", "pod/second")
-        return f"is in pod {first['metadata']['uid']} (first), and can be in one pod" in events
-
-    wait_for(says_why, SECONDS, "the reason in the pod's events")
-    assert cluster.pod("default", "second")["status"]["phase"] == "Pending"
-    assert "net1" in cluster.in_pod("first", "ip -o link")
-
-    lan_pods.delete(cluster, "first")
-    lan_pods.wait_running(cluster, "second")
-    assert "net1" in cluster.in_pod("second", "ip -o link")
-
-
 def test_pod_without_claims_starts_while_statd_is_away(cluster):
     """statd is stopped, because the kubelet would start one that has ended again."""
     pid = cluster.on_node("pgrep -ox statd").strip()

@@ -50,10 +50,10 @@ START_TEST(passed_addresses)
 	(void)cluster_hosts_update(&h, &nodes, 1, 0);
 	cluster_hosts_annotate(&h, &services);
 	if (cases[_i].room) {
-		ck_assert_ptr_nonnull(strstr(h.annotation, "172.16.0.0,"));
-		*strstr(h.annotation, "172.16.0.0,") = '\0';
+		ck_assert_ptr_nonnull(strstr(h.with_services, "172.16.0.0,"));
+		*strstr(h.with_services, "172.16.0.0,") = '\0';
 	}
-	ck_assert_pstr_eq(h.annotation, cases[_i].wanted);
+	ck_assert_pstr_eq(h.with_services, cases[_i].wanted);
 	ck_assert_int_eq(h.problem != NULL, cases[_i].is_cut);
 	cluster_hosts_fini(&h);
 }
@@ -80,7 +80,7 @@ START_TEST(changes_of_many_nodes_are_collected)
 		ck_assert_uint_eq(
 			cluster_hosts_update(&h, &nodes, 1000, steps[i].now), steps[i].next);
 		cluster_hosts_annotate(&h, &(struct ip_set){0});
-		ck_assert_str_eq(h.annotation, steps[i].wanted);
+		ck_assert_str_eq(h.with_services, steps[i].wanted);
 	}
 	cluster_hosts_fini(&h);
 }

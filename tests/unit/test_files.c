@@ -47,7 +47,7 @@ static void setup(void)
 	(void)umask(0027); /* as every daemon sets it */
 	log_init("test", LOG_ERROR);
 	ck_assert_msg(
-		files_start(&t.files, t.kubelet, t.cdi, t.devinfo, "/sys", &t.err) == 0, "%s", t.err.message);
+		files_start(&t.files, t.kubelet, t.cdi, t.devinfo, "/sys", false, &t.err) == 0, "%s", t.err.message);
 }
 
 static void teardown(void)

@@ -131,6 +131,12 @@ __typeof__(nl_route_find) __wrap_nl_route_find;
 __typeof__(nl_route_add) __wrap_nl_route_add, __wrap_nl_route_prepend, __wrap_nl_route_del;
 
 __typeof__(nl_link_get_by_index) __wrap_nl_link_get_by_index;
+__typeof__(nl_route_follow_original) __wrap_nl_route_follow_original;
+
+bool __wrap_nl_route_follow_original(struct nl *nl UNUSED, struct link_route *copy UNUSED)
+{
+	return false;
+}
 
 int __wrap_nl_link_get_by_index(
 	struct nl *nl UNUSED, int ifindex, struct link_info *ret, struct err *err UNUSED)

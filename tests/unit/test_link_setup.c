@@ -59,7 +59,7 @@ static const char *const all_of_it =
 	"route 10.7.0.0/16 via  from  table 254 metric 7 mtu 1300 advmss 0\n"
 	"route ::/0 via fd05::1 from fd05::2 table 254 metric 1024 mtu 0 advmss 0\n"
 	"rule 500 from  to  mark 7/4294967295 by net1 table 254\n"
-	"rule 32764 from 10.5.0.0/24 to  mark 0/0 by  table 100\n"
+	"rule 32765 from 10.5.0.0/24 to  mark 0/0 by  table 100\n"
 	"rule 32765 from 10.6.0.0/24 to  mark 0/0 by  table 100\n"
 	"rule 32765 from  to fd09::/64 mark 0/0 by  table 101\n"
 	"neighbor 10.5.0.9 02:00:00:00:00:09\n"
@@ -508,7 +508,7 @@ START_TEST(link_inherits_what_it_has_on_the_host)
 }
 END_TEST
 
-/* Each has a priority of its own, in the order in which they are asked for, and before those that were there. */
+/* They have one priority, in the order in which they are asked for, and come after those that were there. */
 START_TEST(rules_of_others_are_left_alone)
 {
 	struct link_rule other = {.family = AF_INET, .priority = 32765, .source = ip_prefix_from("10.5.0.0/24"), .table = 100};
@@ -519,14 +519,14 @@ START_TEST(rules_of_others_are_left_alone)
 	give_ok(false);
 	OK(nl_rule_list(&t.pod, AF_INET, 0, &rules, &t.err));
 	ck_assert_uint_eq(rules.n, 6);
-	ck_assert_uint_eq(rules.v[1].priority, 32763);
-	ck_assert(ip_prefix_equal(&rules.v[1].source, &other.source));
-	ck_assert_uint_eq(rules.v[2].priority, 32764);
+	ck_assert(rules.v[1].proto != LINK_PROTO && rules.v[2].proto == LINK_PROTO);
+	ck_assert(ip_prefix_equal(&rules.v[2].source, &other.source));
+	ck_assert_uint_eq(rules.v[3].priority, 32765);
 	OK(take());
 	rule_list_fini(&rules);
 	OK(nl_rule_list(&t.pod, AF_INET, 0, &rules, &t.err));
 	ck_assert_uint_eq(rules.n, 4);
-	ck_assert_uint_eq(rules.v[1].priority, 32765);
+	ck_assert(rules.v[1].priority == 32765 && rules.v[1].proto != LINK_PROTO);
 }
 END_TEST
 

@@ -87,8 +87,15 @@ static void pod_event(void *ctx, enum nri_event event, const struct nri_pod *pod
 		nri_reply(&p->nri, ticket, p->answer);
 }
 
+/* The recorded plugin has no failure policy. */
+static bool may_be_skipped(void *ctx UNUSED)
+{
+	return true;
+}
+
 static const struct nri_ops ops = {
 	.configured = configured,
+	.may_be_skipped = may_be_skipped,
 	.sync_begin = sync_begin,
 	.sync_pod = sync_pod,
 	.sync_end = sync_end,

@@ -27,7 +27,7 @@ struct address_pool {
 	struct REC_LIST(
 		struct route_option) routes; /* of pods whose claims ask for no routes */
 	struct rec_bool discovery;           /* these pods also get DISCOVERY_ROUTES */
-	struct rec_bool conflict_detection;  /* unset: for ranges in a subnet of the node */
+	struct rec_bool conflict_detection;  /* unset: true, where a link can ask */
 	char *address_space;                 /* NULL: the default one */
 	/* of ranges, for operatord and from it */
 	struct rec_bool node_local;
@@ -54,7 +54,7 @@ int check_address_space(const char *text, struct err *err);
 			"255.255.255.255, for mDNS, SSDP and Wake-on-LAN. The default is `false`."),            \
 		REC_BOOL(s, in conflict_detection, "conflictDetection", REC_OPTIONAL,                           \
 			"Whether netclaim asks other hosts for an address before a pod gets it. By default it " \
-			"asks for addresses from DHCP, of StatefulSets, and in a subnet of the node."),         \
+			"asks for each address. With `true`, the pod also waits for a carrier."),               \
 		REC_BOOL(s, in node_local, "nodeLocal", REC_OPTIONAL,                                           \
 			"With `true`, each node has a network of its own: the operator does not divide the "    \
 			"ranges, and an overlap is not reported. The default is `false`."),                     \

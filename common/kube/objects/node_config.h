@@ -56,8 +56,10 @@
 #define ADVICE_FIXED_ADDRESS                                                                   \
 	"that pod must end first, so a Deployment needs one replica and strategy.type: Recreate"
 /* Set by the operator: the load balancer and external addresses of all Services, as spans with commas between them.
- * With nodesViaEth0 it also has the addresses of all Nodes and of the API server. */
+ * With "nodesViaEth0: true" it also has the addresses of all Nodes and of the API server. */
 #define ANNOTATION_SERVICES     "netclaim-service-addresses"
+/* Set by the operator without that field: those further addresses, in the same form. They are not for links with RDMA. */
+#define ANNOTATION_NODES        "netclaim-node-addresses"
 /* Set by the operator with each change of a rollout: what the node lacked before that change. */
 #define ANNOTATION_LACKED       "netclaim-lacked-before"
 /* The same as the JSON of CONDITION_LACKS; "" if the node has reported only a message. */

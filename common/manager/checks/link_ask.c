@@ -214,8 +214,9 @@ static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
 
 	if (!has_neighbors(link) || !has_carrier(link, to))
 		return 0;
-	if (ask->is_first.v && is_ipv6(address) && add_link_local(nl, link->ifindex, err) < 0)
-		return -1;
+	/* the attach says why a link cannot have IPv6, as with a small MTU */
+	if (is_ipv6(address) && add_link_local(nl, link->ifindex, err) < 0)
+		return 0;
 	if (nl_neighbor_get(nl, link->ifindex, &host.address, &entry, err) < 0)
 		return -1;
 	if (!ask->is_first.v && (mac ? entry.is_reachable : *entry.mac)) {

@@ -257,7 +257,7 @@ static int compare_plan(
 {
 	const struct device_attach *a = c->k->request->description;
 	const struct link_cluster cluster = {c->k->node, c->k->host, &a->cluster_subnets,
-		a->guess_pods.v, &a->service_addresses, a->has_nodes.v};
+		a->guess_pods.v, &a->service_addresses, a->has_nodes.v, a->node_addresses};
 	const struct claimed_link own = {
 		.info = c->link, .config = c->config, .neighbors = *neighbors};
 	struct plan_lacks lacks = {0};

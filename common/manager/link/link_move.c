@@ -369,7 +369,8 @@ static int finish(const struct giving *g, struct link_info *link, struct err *er
 		.a = g->a,
 		.of_node = g->ends->of_node,
 		.max_mtu = g->ends->max_mtu,
-		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses, g->a->has_nodes.v},
+		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses, g->a->has_nodes.v,
+			g->a->node_addresses},
 		.answers = &g->ret->answers,
 		.lost = &g->ret->lost};
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  *	link down:  MAC, MTU and other numbers, flags ─▶ VRF ─▶ (sysctls, by netnsd) ─▶ addrgenmode ─▶ addresses ─▶ up
- *	link up:    routes ─▶ rules ─▶ neighbors ─▶ what keeps the cluster on the pod's own interface
+ *	link up:    rules ─▶ routes ─▶ neighbors ─▶ what keeps the cluster on the pod's own interface
  *
  * The order is the kernel's: a port of a VRF loses its routes and its addresses of IPv6 when it becomes one; a MAC address
  * decides on those that are made from it; a link that is down has neither routes nor neighbors.
@@ -609,8 +609,8 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 		return -1;
 	if (!has_routing(s))
 		return goes_on_when_up(s) ? nl_link_set_alias(s->pod, link->ifindex, s->mark, err) : 0;
-	if (link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
-		link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
+	if (link_rules_add(s->pod, s->config, s->a->if_name, err) < 0 ||
+		link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, err) < 0 ||
 		set_neighbors(s, link->ifindex, err) < 0 || set_node_neighbors(s, link->ifindex, true, err) < 0 ||
 		(needs_plan(s) && keep_cluster(s, link, err) < 0))
 		return -1;
@@ -781,11 +781,11 @@ static int update_routing(const struct link_setup *s, const struct link_info *li
 	keep_first(drop_changed(s, link->ifindex, &dropped, &err), &err, first);
 	if (s->cluster.node && has_changed(s, "routes") && link->numbers[LINK_GROUP] == (group ? 0 : LINK_GROUP_CLAIMED))
 		keep_first(nl_link_set_number(s->pod, link->ifindex, LINK_GROUP, group, &err), &err, first);
+	keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
 	if (link->up && (was_down || is_readdressed || (changes_routes(s) && !link_is_bridged(s->pod, link))))
 		keep_first(link_routes_add(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
 	else if (link->up)
 		keep_first(link_routes_add_own_table(s->pod, link->ifindex, s->config, s->origin, &dropped, &err), &err, first);
-	keep_first(link_rules_add(s->pod, s->config, s->a->if_name, &err), &err, first);
 	if (link->up && (was_down || has_changed(s, "neighbors")))
 		keep_first(set_neighbors(s, link->ifindex, &err), &err, first);
 	if (was_down && first->kind != ERR_NONE) /* so that the retry restores them, too */
@@ -825,9 +825,13 @@ void link_setup_clean(struct nl *pod, const struct device_config *config, const 
 
 void link_address_texts(const struct address_list *list, struct strlist *to)
 {
-	for (size_t i = 0; i < list->n && to->n < MAX_LINK_ADDRESSES; i++)
-		if (list->v[i].scope < RT_SCOPE_LINK && !(list->v[i].is_tentative && list->v[i].flags & IFA_F_MANAGETEMPADDR))
-			strlist_add(to, ip_prefix_text(&list->v[i].local).s);
+	/* the addresses that the kernel has formed come last */
+	for (int is_formed = 0; is_formed <= 1; is_formed++)
+		LIST_FOR_EACH (const struct link_address, a, list)
+			if (a->scope < RT_SCOPE_LINK && to->n < MAX_LINK_ADDRESSES &&
+				is_formed == (ip_prefix_is_v6(&a->local) && a->flags & (IFA_F_MANAGETEMPADDR | IFA_F_TEMPORARY)) &&
+				!(a->is_tentative && a->flags & IFA_F_MANAGETEMPADDR))
+				strlist_add(to, ip_prefix_text(&a->local).s);
 }
 
 /* Whether the link has the address by its parameters or from an IPv6 router, and not from a program in the pod. */

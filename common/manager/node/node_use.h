@@ -7,8 +7,8 @@
  *
  * The node uses a link that is a port of a bridge, bond or VRF, that has another link on top of it, or that a default route
  * leads over. A default route counts in the main table, and in another one that a rule selects for more than the link's own
- * addresses; clouds give each further interface a table for those alone. Addresses and other routes do not count: they are
- * restored after the claim. A link on top that is in another network namespace is not found, because the kernel does not show it.
+ * addresses; clouds give each further interface a table for those alone. Addresses and other routes do not count here: they are
+ * restored after the claim, and dmgr-sriov/inventory/nics.h decides on the addresses of a whole NIC. A link on top that is in another network namespace is not found, because the kernel does not show it.
  */
 
 #include "common/netdev/netlink/nl.h"

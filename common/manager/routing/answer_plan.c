@@ -179,7 +179,7 @@ static void answer_through_node(const struct answering *k, struct link_route rou
 /* These rules come after those of the claim. */
 static void want_answer_rule(const struct answering *k, struct link_rule rule)
 {
-	rule.priority = PRIORITY_MAIN - 1;
+	rule.priority = PRIORITY_OWN;
 	if (rule.source.length < rule.source.bits)
 		(void)snprintf(rule.incoming, sizeof(rule.incoming), "lo");
 	if (!rule.destination.bits || k->plan->rules.n < MAX_RULES_WITH_DESTINATION)

@@ -13,7 +13,7 @@
  * A socket that is bound to the claimed link or to its address is led nowhere else by them.
  *
  * The rules come last before the main table, so that those of service meshes, VPNs and other
- * plugins keep their effect, but before the claim's own. All links of a pod share the table. Once it
+ * plugins keep their effect, but before the claim's own (rule_order.h). All links of a pod share the table. Once it
  * exists it stands for the pod's own network, because the pod may change the main table, as a VPN does.
  */
 #include "common/manager/routing/cluster_plan.h"
@@ -63,9 +63,17 @@ static bool overlaps(const struct ip_set *set, struct ip_span span)
 	return both.n > 0;
 }
 
-/* Whether the subnet has addresses of this node or of the cluster. With nodesViaEth0, those of other nodes count too. */
-static bool is_near(const struct link_cluster *c, const struct ip_prefix *address)
+/* Whether the link must leave the other nodes to eth0. RDMA reaches them only by the link. */
+static bool avoids_nodes(const struct link_cluster *c, const struct device_config *config)
 {
+	return c->has_nodes || (c->node_addresses.n > 0 && !config->rdma.v);
+}
+
+/* Whether the subnet has addresses of this node or of the cluster. With nodesViaEth0, those of other nodes count too. */
+static bool is_near(const struct link_cluster *c, const struct device_config *config,
+	const struct ip_prefix *address)
+{
+	const struct strlist *nodes = c->has_nodes ? c->service_addresses : &c->node_addresses;
 	const struct ip_span subnet = ip_span_of(address);
 	struct ip_span other;
 
@@ -73,8 +81,8 @@ static bool is_near(const struct link_cluster *c, const struct ip_prefix *addres
 		if (ip_span_of_subnet(c->subnets->v[i], &other) &&
 			overlaps(&(struct ip_set){&other, 1}, subnet))
 			return true;
-	for (size_t i = 0; c->has_nodes && i < c->service_addresses->n; i++)
-		if (ip_span_parse(c->service_addresses->v[i], &other) &&
+	for (size_t i = 0; avoids_nodes(c, config) && i < nodes->n; i++)
+		if (ip_span_parse(nodes->v[i], &other) &&
 			overlaps(&(struct ip_set){&other, 1}, subnet))
 			return true;
 	return overlaps(&c->node->subnets, subnet) || overlaps(&c->node->addresses, subnet) ||
@@ -87,7 +95,7 @@ static bool may_be_near(const struct link_cluster *c, const struct device_config
 	const struct interface_options *options = config_interface(config);
 
 	for (size_t i = 0; i < options->addresses.n; i++)
-		if (is_near(c, &options->addresses.v[i].address->prefix))
+		if (is_near(c, config, &options->addresses.v[i].address->prefix))
 			return true;
 	return options->addressing.v == ADDRESSING_SLAAC ||
 	       options->addressing.v == ADDRESSING_INHERIT;
@@ -234,21 +242,22 @@ static bool has_routes_in_force(const struct planning *k)
 	return false;
 }
 
-bool cluster_plan_has_route(const struct route_list *routes, const struct link_route *route)
+const struct link_route *cluster_plan_find_route(
+	const struct route_list *routes, const struct link_route *route)
 {
 	LIST_FOR_EACH (const struct link_route, other, routes)
 		if (other->proto == CLUSTER_PROTO && other->table == route->table &&
 			other->metric == route->metric && other->ifindex == route->ifindex &&
 			ip_address_equal(&other->gateway, &route->gateway) &&
 			ip_prefix_equal(&other->destination, &route->destination))
-			return true;
-	return false;
+			return other;
+	return NULL;
 }
 
 void cluster_plan_add_route(struct cluster_plan *plan, struct link_route route)
 {
 	route.proto = CLUSTER_PROTO;
-	if (!cluster_plan_has_route(&plan->routes, &route))
+	if (!cluster_plan_find_route(&plan->routes, &route))
 		LIST_ADD(&plan->routes, route);
 }
 
@@ -308,12 +317,10 @@ static bool claim_uses_source(const struct planning *k)
 
 static uint32_t choose_priority(const struct rule_list *rules)
 {
-	uint32_t priority = PRIORITY_MAIN - 1;
-
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
 		if (rule->proto == LINK_PROTO)
-			priority = MIN(priority, MAX(rule->priority, 2u) - 1);
-	return priority;
+			return PRIORITY_BEFORE_CLAIMS;
+	return PRIORITY_OWN;
 }
 
 void cluster_plan_add_rule(struct cluster_plan *plan, bool v6, struct link_rule rule)
@@ -493,7 +500,7 @@ static void keep_in_table(
 /* Both rules come after the claim's own. */
 static void keep_by_rules(const struct planning *k, const struct ip_prefix *subnet)
 {
-	const struct link_rule in_main = {.priority = PRIORITY_MAIN - 1,
+	const struct link_rule in_main = {.priority = PRIORITY_OWN,
 		.table = RT_TABLE_MAIN,
 		.least_length = subnet->length};
 
@@ -546,16 +553,17 @@ static void keep_subnets(const struct planning *k)
 				DEFAULT_ROUTE_MAX_LEN);
 	pods.length = k->v6 ? GUESSED_LENGTH_IPV6 : GUESSED_LENGTH_IPV4;
 	if (k->cluster->guesses_pods)
-		keep_subnet(k, ip_prefix_subnet(&pods), DEFAULT_ROUTE_MAX_LEN);
+		keep_subnet(k, ip_prefix_subnet(&pods), INT32_MAX);
 }
 
 /* --- load balancer and external addresses ------------------------------------------------- */
 
-static void remove_address(struct ip_set *from, const struct ip_prefix *address)
+static void remove_router(const struct planning *k, const struct ip_set *nodes,
+	const struct ip_prefix *router, struct ip_set *from)
 {
-	struct ip_span span = {ip_of(address), ip_of(address)};
+	struct ip_span span = {ip_of(router), ip_of(router)};
 
-	if (address->bits)
+	if (router->bits && !k->cluster->has_nodes && !ip_set_has(nodes, span.first))
 		ip_set_remove(from, &(struct ip_set){&span, 1});
 }
 
@@ -576,15 +584,17 @@ static void remove_if_named(
 static struct ip_set covered_services(const struct planning *k)
 {
 	cleanup_ip_set struct ip_set services = ip_set_parse(k->cluster->service_addresses);
-	cleanup_ip_set struct ip_set wanted = ip_set_of_family(&services, k->v6), covered = {0};
+	cleanup_ip_set struct ip_set nodes = ip_set_parse(&k->cluster->node_addresses);
+	cleanup_ip_set struct ip_set wanted = {0}, covered = {0};
 
-	if (!k->cluster->has_nodes)
-		remove_address(&wanted, &k->link->router.gateway);
+	if (avoids_nodes(k->cluster, k->config))
+		ip_set_add(&services, &nodes);
+	wanted = ip_set_of_family(&services, k->v6);
+	remove_router(k, &nodes, &k->link->router.gateway, &wanted);
 	LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
 		if (!is_in_force(k, route))
 			continue;
-		if (!k->cluster->has_nodes)
-			remove_address(&wanted, &route->gateway);
+		remove_router(k, &nodes, &route->gateway, &wanted);
 		remove_if_named(&wanted, &services, route);
 		ip_set_append(&covered, ip_span_of(&route->destination));
 	}

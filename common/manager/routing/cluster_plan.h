@@ -28,6 +28,8 @@ struct link_cluster {
 	const struct strlist
 		*service_addresses; /* spans of load balancer and external addresses */
 	bool has_nodes; /* service_addresses includes the nodes and the API server */
+	struct strlist
+		node_addresses; /* otherwise these spans have them, for links without RDMA */
 };
 
 /* Whether a link may need a rule. Asks nothing of the kernel. */
@@ -73,8 +75,9 @@ bool cluster_plan_may_add(const struct link_cluster *cluster, const struct claim
 /* Adds what one link needs. */
 int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
 	struct claimed_link *link, struct cluster_plan *to, struct err *err);
-/* Whether the list has this route of a plan. */
-bool cluster_plan_has_route(const struct route_list *routes, const struct link_route *route);
+/* This route of a plan in the list, or NULL. */
+const struct link_route *cluster_plan_find_route(
+	const struct route_list *routes, const struct link_route *route);
 /* These add nothing twice. The rule needs its priority, and is put where the kernel would put it. */
 void cluster_plan_add_route(struct cluster_plan *plan, struct link_route route);
 void cluster_plan_add_rule(struct cluster_plan *plan, bool v6, struct link_rule rule);

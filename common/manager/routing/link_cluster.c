@@ -22,6 +22,7 @@
 #include "common/manager/routing/link_rules.h"
 #include "common/manager/routing/pod_routes.h"
 #include "common/manager/routing/preferred_route.h"
+#include "common/manager/routing/rule_order.h"
 
 #define MAX_ROUNDS 3
 
@@ -87,26 +88,22 @@ static int remove_eth0_group(struct nl *pod, struct err *err)
 
 /* --- changing the kernel ------------------------------------------------------------------ */
 
-/* Whether the pod has these rules and no others of their kind, behind the rules of its claims. */
-static bool has_rules(const struct rule_list *present, const struct rule_list *wanted)
+/* The number of the pod's arranged rules if the wanted ones begin with these, and otherwise SIZE_MAX. */
+static size_t count_in_order(const struct rule_list *present, const struct rule_list *wanted)
 {
 	size_t n = 0;
 
-	LIST_FOR_EACH (const struct link_rule, rule, present) {
-		if (rule->proto == CLUSTER_PROTO &&
+	LIST_FOR_EACH (const struct link_rule, rule, present)
+		if (rule_is_arranged(rule) &&
 			(n == wanted->n || !link_rule_equal(rule, &wanted->v[n++])))
-			return false;
-		if ((rule->proto == LINK_PROTO || rule->proto == SOURCE_PROTO) && n > 0 &&
-			wanted->v[n - 1].priority == rule->priority)
-			return false;
-	}
-	return n == wanted->n;
+			return SIZE_MAX;
+	return n;
 }
 
-static bool has_rule(const struct rule_list *rules, const struct link_rule *wanted)
+static bool has_planned_rule(const struct rule_list *rules)
 {
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
-		if (link_rule_equal(rule, wanted))
+		if (rule->proto == CLUSTER_PROTO)
 			return true;
 	return false;
 }
@@ -117,7 +114,7 @@ static int add_rules(struct nl *pod, const struct rule_list *rules,
 	const struct rule_list *skipped, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
-		if (!has_rule(skipped, rule) && nl_rule_append(pod, rule, err) < 0)
+		if (!rule_list_has(skipped, rule) && nl_rule_append(pod, rule, err) < 0)
 			return err_wrap(err, "rule for %s",
 				ip_prefix_text(rule->destination.bits ? &rule->destination
 								      : &rule->source)
@@ -140,6 +137,10 @@ static int delete_rules_of_kind(
  * first rule that has the given selectors, even if it has more. */
 static int delete_rules(struct nl *pod, const struct rule_list *rules, struct err *err)
 {
+	LIST_FOR_EACH (const struct link_rule, rule, rules)
+		if (rule->proto != CLUSTER_PROTO && rule_is_arranged(rule) &&
+			nl_rule_del(pod, rule, err) < 0 && err->kind != ERR_NOT_FOUND)
+			return -1;
 	for (size_t first = 0, end = 1; end <= rules->n; end++) {
 		const struct link_rule *last = &rules->v[end - 1];
 
@@ -200,11 +201,16 @@ static int add_planned_route(struct nl *pod, const struct route_list *present,
 static int add_routes(struct nl *pod, const struct route_list *present,
 	struct route_list *routes, struct err *err)
 {
-	LIST_FOR_EACH (struct link_route, route, routes)
-		if (!cluster_plan_has_route(present, route) &&
-			add_planned_route(pod, present, route, err) < 0)
+	LIST_FOR_EACH (struct link_route, route, routes) {
+		const struct link_route *old = cluster_plan_find_route(present, route);
+
+		if (old && route_has_same_sizes(old, route))
+			continue;
+		if ((old ? nl_route_replace(pod, route, err)
+			 : add_planned_route(pod, present, route, err)) < 0)
 			return err_wrap(
 				err, "route to %s", ip_prefix_text(&route->destination).s);
+	}
 	return 0;
 }
 
@@ -229,8 +235,8 @@ static int delete_other_routes(struct nl *pod, const struct route_list *present,
 	LIST_FOR_EACH (const struct link_route, route, present) {
 		const struct link_route successor = with_own_metric(*route);
 
-		if (!cluster_plan_has_route(kept, route) &&
-			(is_whole || cluster_plan_has_route(kept, &successor)) &&
+		if (!cluster_plan_find_route(kept, route) &&
+			(is_whole || cluster_plan_find_route(kept, &successor)) &&
 			nl_route_del(pod, route, err) < 0)
 			return -1;
 	}
@@ -242,8 +248,10 @@ static int apply_plan(const struct pod_routing *pod, const struct route_list *pr
 	struct cluster_plan *plan, bool is_whole, struct err *err)
 {
 	static const struct rule_list none;
-	const bool differs = !has_rules(&pod->rules, &plan->rules);
-	const bool replaces = differs && is_whole && !has_rules(&pod->rules, &none);
+	const size_t n_in_order = count_in_order(&pod->rules, &plan->rules);
+	const bool differs = n_in_order != plan->rules.n;
+	const bool replaces =
+		differs && (has_planned_rule(&pod->rules) ? is_whole : n_in_order == SIZE_MAX);
 
 	LIST_FOR_EACH (struct link_route, route, &plan->routes)
 		*route = with_own_metric(*route);
@@ -266,17 +274,17 @@ static void compare_with_plan(const struct pod_routing *pod, const struct route_
 	size_t n_present = 0;
 
 	LIST_FOR_EACH (const struct link_rule, rule, &plan->rules)
-		if (!has_rule(&pod->rules, rule))
+		if (!rule_list_has(&pod->rules, rule))
 			LIST_ADD(&to->rules, *rule);
 	to->lacks_group |= lacks_eth0_group(plan);
 	LIST_FOR_EACH (const struct link_rule, rule, &pod->rules)
-		n_present += rule->proto == CLUSTER_PROTO;
+		n_present += rule_is_arranged(rule);
 	to->is_disordered |= to->rules.n == n_before && n_present == plan->rules.n &&
-			     !has_rules(&pod->rules, &plan->rules);
+			     count_in_order(&pod->rules, &plan->rules) != plan->rules.n;
 	LIST_FOR_EACH (const struct link_route, planned, &plan->routes) {
 		const struct link_route route = with_own_metric(*planned);
 
-		if (!cluster_plan_has_route(present, &route))
+		if (!cluster_plan_find_route(present, &route))
 			LIST_ADD(&to->routes, route);
 	}
 }
@@ -385,6 +393,7 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 		if (link->answers)
 			direct_peers_add(pod, links->v, links->n, &plan, link->answers);
 	links->needs_group |= names_eth0_group(&plan.rules);
+	rules_arrange(&plan.rules, &pod->rules);
 	if (rc == 0 && lacks)
 		compare_with_plan(pod, &present, &plan, lacks);
 	else if (rc == 0)
@@ -419,6 +428,9 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 		pod.rules = v6 ? ipv6 : ipv4;
 		rc |= keep_family(c, &pod, &links, lacks, err);
 	}
+	/* another manager that has replaced the rules meanwhile may have deleted both copies of a claim's rule */
+	for (size_t i = 0; rc > 0 && i < links.n; i++)
+		rc |= link_rules_add(nl, links.v[i].config, links.v[i].info->name, err);
 	if (rc > 0 && !links.needs_group &&
 		(names_eth0_group(&ipv4) || names_eth0_group(&ipv6)))
 		rc |= remove_eth0_group(nl, err);

@@ -14,7 +14,7 @@ static bool is_planned_table(uint32_t table)
 /* The other planned rules lead to the main table, or to that of sourceRouting. */
 bool rule_is_planned(const struct link_rule *rule)
 {
-	const bool is_last = rule->priority == PRIORITY_MAIN - 1;
+	const bool is_last = rule->priority == PRIORITY_OWN;
 
 	return rule->proto == CLUSTER_PROTO &&
 	       (is_planned_table(rule->table) || rule->suppressed_group ||
@@ -103,19 +103,6 @@ int link_rules_list_missing(struct nl *pod, const struct device_config *config, 
 	return 0;
 }
 
-/* The next free one before that of the main table. The rules for the cluster make room. */
-static uint32_t free_priority(const struct rule_list *list)
-{
-	uint32_t priority = PRIORITY_MAIN - 1;
-
-	for (size_t i = 0; i < list->n; i++)
-		if (list->v[i].priority == priority && !rule_is_planned(&list->v[i]) && priority > 1) {
-			priority--;
-			i = SIZE_MAX; /* from the first one again */
-		}
-	return priority;
-}
-
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err)
 {
 	cleanup_rule_list struct rule_list there = {0};
@@ -125,14 +112,13 @@ int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err)
 	if (find(&there, want))
 		return 0;
 	if (!want->priority)
-		want->priority = free_priority(&there);
-	return nl_rule_add(pod, want, err);
+		want->priority = PRIORITY_OWN;
+	return nl_rule_append(pod, want, err);
 }
 
-/* From the last to the first: each gets a priority before that of the one that was added last. */
 int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err)
 {
-	for (size_t i = config->rules.n; i-- > 0;) {
+	for (size_t i = 0; i < config->rules.n; i++) {
 		struct link_rule want;
 
 		rule_of(&config->rules.v[i], if_name, &want);
@@ -142,18 +128,37 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
 	return 0;
 }
 
+/* Returns 1 if the pod had the rule. The kernel deletes the first rule of a priority that has the given selectors, even if it
+ * has more. Such a rule of another link is added again, and is then out of the way. */
+static int remove_first(struct nl *pod, const struct link_rule *want, struct err *err)
+{
+	cleanup_rule_list struct rule_list before = {0}, after = {0};
+	const struct link_rule *found;
+
+	if (nl_rule_list(pod, want->family, LINK_PROTO, &before, err) < 0)
+		return -1;
+	found = find(&before, want);
+	if (!found)
+		return 0;
+	if ((nl_rule_del(pod, found, err) < 0 && err->kind != ERR_NOT_FOUND) ||
+		nl_rule_list(pod, want->family, LINK_PROTO, &after, err) < 0)
+		return -1;
+	for (const struct link_rule *other = before.v; other < found; other++)
+		if (!rule_list_has(&after, other) && nl_rule_append(pod, other, err) < 0)
+			return -1;
+	return 1;
+}
+
 int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err)
 {
 	for (size_t i = 0; i < n; i++) {
-		cleanup_rule_list struct rule_list there = {0};
-		const struct link_rule *rule;
 		struct link_rule want;
+		int rc = 1;
 
 		rule_of(&rules[i], if_name, &want);
-		if (nl_rule_list(pod, want.family, LINK_PROTO, &there, err) < 0)
-			return err_wrap(err, "rules[%zu]", i);
-		rule = find(&there, &want);
-		if (rule && nl_rule_del(pod, rule, err) < 0 && err->kind != ERR_NOT_FOUND)
+		for (int round = 0; rc > 0 && round < MAX_LINK_RULES; round++)
+			rc = remove_first(pod, &want, err);
+		if (rc < 0)
 			return err_wrap(err, "rules[%zu]", i);
 	}
 	return 0;

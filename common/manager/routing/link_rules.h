@@ -5,6 +5,7 @@
 
 #include "common/netdev/links/nl_route.h"
 #include "common/netdev/links/nl_rule.h"
+#include "common/netdev/links/pod_marks.h"
 #include "common/parameters/link_options.h"
 
 /* Of the routes and rules that are added for a claim: RTPROT_* of a number that iproute2's rt_protos does not name. */
@@ -15,8 +16,7 @@
 /* Routing tables. A link's own table has one of the first two numbers plus the link's index. */
 #define SOURCE_TABLES  10000      /* of interface.sourceRouting: above those of VRFs */
 #define ANSWER_TABLES  2120000000 /* answer_plan.h */
-#define CLUSTER_TABLE  2110000000 /* far from those that people and other programs choose */
-#define SERVICES_TABLE 2110000001
+#define SERVICES_TABLE (CLUSTER_TABLE + 1)
 #define CANARY_TABLE   2110000002 /* link_canary.h */
 
 /* Added to the metric of a default route in these tables. Some programs read all tables, and take the default
@@ -27,6 +27,9 @@
 #define IPV6_METRIC      1024 /* the kernel changes a metric of 0 to this: IP6_RT_PRIO_USER */
 
 #define PRIORITY_MAIN 32766 /* of the main table's rule: fib_default_rules_init(), net/ipv4/fib_rules.c */
+#define PRIORITY_OWN  (PRIORITY_MAIN - 1) /* of netclaim's rules: rule_order.h */
+/* Only in a plan: the rule must precede those of the claims. */
+#define PRIORITY_BEFORE_CLAIMS (PRIORITY_OWN - 1)
 
 /* A route with a shorter prefix is a default route, or a part of one: OpenVPN adds ::/3, 2000::/4, 3000::/4 and fc00::/7. */
 static inline uint32_t least_specific_length(bool v6)
@@ -50,7 +53,7 @@ bool rule_has_table_of_link(const struct link_rule *rule);
  * false if the pod cannot be read. */
 bool link_has_lost_its_table(struct nl *pod, int ifindex);
 
-/* Adds a rule unless the pod has it. Without a priority it gets the next free one before the main table's. */
+/* Adds a rule unless the pod has it. Without a priority it comes last before the main table's. */
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */
 int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);

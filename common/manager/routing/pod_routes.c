@@ -162,6 +162,7 @@ int pod_routes_add_own(struct pod_routing *pod, const struct route_list *planned
 			is_complete = true;
 			copy.metric -= copy.metric >= OWN_TABLE_METRIC ? OWN_TABLE_METRIC : 0;
 		}
+		(void)nl_route_follow_original(pod->nl, &copy);
 		LIST_ADD(&pod->routes, copy);
 	}
 	return is_complete || !are_needed ? 0 : read_main_table(pod, err);

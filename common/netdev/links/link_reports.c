@@ -178,6 +178,7 @@ static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
 	case RTM_DELADDR:
 		ret->lost_address = header->nlmsg_type == RTM_DELADDR;
 		ret->ifindex = nlmsg_valid_hdr(header, sizeof(*address)) ? (int)address->ifa_index : 0;
+		ret->has_new_address = ret->ifindex && !ret->lost_address && address->ifa_scope < RT_SCOPE_LINK;
 		return ret->ifindex != 0;
 	default: return false;
 	}

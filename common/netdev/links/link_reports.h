@@ -17,6 +17,7 @@ struct link_report {
 	int ifindex;
 	bool is_of_routes; /* default routes may have changed: of this link, or with ifindex 0 of any; the rest is unset */
 	bool lost_address; /* only with is_of_routes */
+	bool has_new_address; /* likewise; a link-local one does not count */
 	bool is_gone; /* it was deleted or has left the namespace */
 	bool has_master, is_vlan;
 	char name[IFNAMSIZ], mac[LINK_MAC_SIZE];

@@ -5,6 +5,7 @@
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <netlink/attr.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "common/netdev/netlink/nl_internal.h"
@@ -76,6 +77,41 @@ int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, stru
 int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err)
 {
 	return list(nl, ifindex, false, SIZE_MAX, ret, err);
+}
+
+struct mac_search {
+	const char *mac;
+	int ifindex;
+	struct ip_prefix address;
+};
+
+static int on_any_neighbor(struct nl_msg *msg, void *search)
+{
+	const struct ndmsg *body = nlmsg_data(nlmsg_hdr(msg));
+	struct nlattr *attrs[NDA_MAX + 1];
+	struct mac_search *s = search;
+	char mac[LINK_MAC_SIZE] = "";
+
+	if (s->ifindex || nlmsg_hdr(msg)->nlmsg_type != RTM_NEWNEIGH ||
+		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, NDA_MAX, NULL) < 0)
+		return NL_OK;
+	nl_format_mac(mac, attrs[NDA_LLADDR]);
+	s->address = nl_ip_or_none(attrs[NDA_DST]);
+	if (s->address.bits && strcasecmp(mac, s->mac) == 0 &&
+		(body->ndm_flags & NTF_ROUTER || !ip_prefix_is_link_local(&s->address)))
+		s->ifindex = body->ndm_ifindex;
+	return NL_OK;
+}
+
+int nl_neighbor_find(struct nl *nl, const char *mac, struct ip_prefix *ret, struct err *err)
+{
+	const struct ndmsg body = {0};
+	struct mac_search s = {.mac = mac};
+
+	if (nl_collect(nl, nl_request(RTM_GETNEIGH, NLM_F_DUMP, &body, sizeof(body)), on_any_neighbor, &s, &s, sizeof(s), err) < 0)
+		return err_wrap(err, "listing the node's neighbors");
+	*ret = s.address;
+	return s.ifindex;
 }
 
 /* Creates a request for the entry of this address. */

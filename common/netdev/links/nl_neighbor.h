@@ -26,6 +26,9 @@ int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neig
 /* Deletes the entry for its address, also one that the kernel has resolved. It is no error if there is none. */
 int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 
+/* Looks for a neighbor with this MAC address on any link; by its link-local address only if it is a router. Returns the link's index, or 0 if there is none. */
+int nl_neighbor_find(struct nl *nl, const char *mac, struct ip_prefix *ret, struct err *err);
+
 /* What the neighbor table has for one address. */
 struct neighbor_entry {
 	bool exists;

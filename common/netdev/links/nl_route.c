@@ -256,7 +256,7 @@ static int on_lookup(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static bool look_up(struct nl *nl, const struct ip_prefix *address, unsigned flags, struct link_route *ret)
+static bool look_up(struct nl *nl, const struct ip_prefix *address, int ifindex, unsigned flags, struct link_route *ret)
 {
 	const struct rtmsg body = {
 		.rtm_family = (uint8_t)ip_prefix_family(address), .rtm_dst_len = (uint8_t)address->bits, .rtm_flags = flags};
@@ -265,17 +265,50 @@ static bool look_up(struct nl *nl, const struct ip_prefix *address, unsigned fla
 
 	*ret = (struct link_route){0};
 	nl_put_ip(msg, RTA_DST, address);
+	if (ifindex)
+		nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
 	return nl_ask(nl, msg, on_lookup, ret, &unreachable) == 0 && ret->ifindex > 0;
 }
 
 bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
 {
-	return look_up(nl, address, 0, ret);
+	return look_up(nl, address, 0, 0, ret);
 }
 
 bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret)
 {
-	return look_up(nl, address, RTM_F_FIB_MATCH, ret);
+	return look_up(nl, address, 0, RTM_F_FIB_MATCH, ret);
+}
+
+/* The last address of a subnet is the least likely to have a route of its own, but may be that of broadcasts. The addresses
+ * for a default route are reserved for benchmarks (RFC 2544 and RFC 5180). */
+static struct ip_prefix sample_of(struct ip_prefix subnet)
+{
+	if (ip_prefix_is_default(&subnet))
+		return ip_prefix_from(ip_prefix_is_v6(&subnet) ? "2001:2::ffff" : "198.19.255.254");
+	for (unsigned bit = subnet.length; bit + 1 < subnet.bits; bit++)
+		subnet.bytes[bit / 8] |= 0x80 >> bit % 8;
+	return subnet;
+}
+
+/* The main table may be huge, so it is asked for one address. */
+bool nl_route_follow_original(struct nl *nl, struct link_route *copy)
+{
+	const struct ip_prefix address = sample_of(copy->destination);
+	struct link_route original;
+
+	if (!look_up(nl, &address, copy->ifindex, RTM_F_FIB_MATCH, &original) || original.table != RT_TABLE_MAIN ||
+		original.ifindex != copy->ifindex || !ip_prefix_equal(&original.destination, &copy->destination) ||
+		!ip_address_equal(&original.gateway, &copy->gateway) || route_has_same_sizes(copy, &original))
+		return false;
+	copy->metrics[RTAX_MTU] = original.metrics[RTAX_MTU];
+	copy->metrics[RTAX_ADVMSS] = original.metrics[RTAX_ADVMSS];
+	return true;
+}
+
+bool route_has_same_sizes(const struct link_route *a, const struct link_route *b)
+{
+	return a->metrics[RTAX_MTU] == b->metrics[RTAX_MTU] && a->metrics[RTAX_ADVMSS] == b->metrics[RTAX_ADVMSS];
 }
 
 static void put_port(struct nl_msg *msg, int attr, uint16_t port)
@@ -515,6 +548,11 @@ static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct n
 int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err)
 {
 	return change(nl, rtnl_route_build_add_request, NLM_F_EXCL, route, err);
+}
+
+int nl_route_replace(struct nl *nl, const struct link_route *route, struct err *err)
+{
+	return change(nl, rtnl_route_build_add_request, NLM_F_REPLACE, route, err);
 }
 
 int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err)

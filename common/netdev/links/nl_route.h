@@ -57,6 +57,10 @@ bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *addr
 bool nl_route_look_up(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
 /* The same, but *ret has the route's own destination instead of the address. */
 bool nl_route_match(struct nl *nl, const struct ip_prefix *address, struct link_route *ret);
+/* Gives a copy of a route of the main table the MTU and MSS that the original has now. Returns whether that changes it. */
+bool nl_route_follow_original(struct nl *nl, struct link_route *copy);
+/* Whether they have the same MTU and MSS. */
+bool route_has_same_sizes(const struct link_route *a, const struct link_route *b);
 /* A packet whose route is asked for. */
 struct route_question {
 	struct ip_prefix destination, source; /* the source may be none */
@@ -96,6 +100,8 @@ int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_p
 /* The link must be up. ERR_CONFLICT: the table has a route to this destination with the same metric, maybe by another
  * link. */
 int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err);
+/* It takes the place of the route with the same destination and metric. */
+int nl_route_replace(struct nl *nl, const struct link_route *route, struct err *err);
 /* Adds a route of IPv4 in front of those with the same destination and metric. */
 int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err);
 /* Deletes a route as it was listed or added. It is no error if there is none. */

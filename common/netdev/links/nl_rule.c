@@ -30,6 +30,14 @@ bool link_rule_equal(const struct link_rule *a, const struct link_rule *b)
 	       a->finds_source == b->finds_source && strcmp(a->outgoing, b->outgoing) == 0;
 }
 
+bool rule_list_has(const struct rule_list *rules, const struct link_rule *wanted)
+{
+	LIST_FOR_EACH (const struct link_rule, rule, rules)
+		if (link_rule_equal(rule, wanted))
+			return true;
+	return false;
+}
+
 static bool read_rule(struct nl_msg *msg, int family, struct link_rule *ret)
 {
 	const struct fib_rule_hdr *body = nlmsg_data(nlmsg_hdr(msg));

@@ -31,6 +31,8 @@ bool link_rule_equal(const struct link_rule *a, const struct link_rule *b);
 LIST_TYPE(rule_list, struct link_rule);
 #define cleanup_rule_list __attribute__((cleanup(rule_list_fini)))
 
+bool rule_list_has(const struct rule_list *rules, const struct link_rule *wanted);
+
 #define MAX_LISTED_RULES 1024
 
 /* Lists the rules of this family that look into a table, the first MAX_LISTED_RULES. proto: only those with this number;

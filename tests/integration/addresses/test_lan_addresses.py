@@ -145,11 +145,12 @@ def test_static_address_of_the_node_is_refused(node, world, kind):
     assert reaches(world.peer, NODE[0])
 
 
-def test_other_static_conflicts_are_reported(node, world):
+def test_granted_static_conflicts_are_reported(node, world):
     """The pod may be meant to replace the router, and the node's other link is another network."""
     mac = link_in(world.host, UPLINK)["address"]
     world.node.ip(f"address add 10.8.0.20/24 dev {PARENT}")
     node.start_on_lan()
+    node.change_pool(limits=[{}])
     statd = node.running("statd")
     for address, why in (
         (f"{ROUTER[0]}/24", "the node uses it as a next hop"),
@@ -193,12 +194,9 @@ def test_address_of_another_host_is_skipped(node, world, kind, is_near):
     assert set(before.splitlines()) <= set(world.node.ip("-brief address").splitlines())
 
 
-@pytest.mark.parametrize(
-    ("subnet", "more"),
-    [("192.0.2.", {"conflictDetection": False}), ("172.20.0.", {})],
-    ids=["turned off", "outside the node's subnets"],
-)
-def test_wire_is_not_asked(node, world, subnet, more):
+@pytest.mark.parametrize("subnet", ["192.0.2.", "172.20.0."], ids=["near", "far"])
+def test_wire_is_not_asked(node, world, subnet):
+    more = {"conflictDetection": False}
     world.host.ip(f"address add {subnet}50/24 dev {UPLINK}")
     node.start_on_lan(
         pool={"ranges": [{"subnet": f"{subnet}0/24", "rangeStart": f"{subnet}50"}]} | more

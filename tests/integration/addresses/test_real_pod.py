@@ -268,6 +268,9 @@ def test_address_that_another_host_has(machine):
     machine.start()
     patient_dad = {"interfaceSysctlIPv6": {"dad_transmits": "3"}}
     said = refusal(machine, link(addresses=[f"{PEER[1]}/64"]) | patient_dad)
+    assert f"cannot have the static address {PEER[1]}/64, because the host" in said
+    machine.change_pool(limits=[{}])  # only the kernel's check is left
+    said = refusal(machine, link(addresses=[f"{PEER[1]}/64"]) | patient_dad)
     assert f"another host in its network has the address {PEER[1]}/64" in said
 
 

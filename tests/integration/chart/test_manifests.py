@@ -183,7 +183,8 @@ def test_rights():
         ("networking.k8s.io", "servicecidrs"): {"list", "watch"},
         ("", "nodes"): {"get"},
         ("", "namespaces", "kube-system"): {"get"},
-        ("", "pods"): {"list"},
+        ("", "pods"): {"impersonate-on:associated-node:list"},
+        ("authentication.k8s.io", "nodes"): {"impersonate:associated-node"},
         ("events.k8s.io", "events"): {"create"},
     }
     found = {}
@@ -284,7 +285,7 @@ STATE_DIRECTORY = {"CHOWN", "DAC_OVERRIDE", "FOWNER"}
 
 def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
-    optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "one-pod.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
+    optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "all-pods.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
                 "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "network-status/network-status.yaml", "lan/peers.yaml",
                 "priority-quota.yaml", "rails/trainer.yaml", "operator/multus-pods.yaml", "token-renewal.yaml", "network-readers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]

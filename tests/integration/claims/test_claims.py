@@ -421,7 +421,7 @@ def test_claim_of_a_template(at):
                  annotations={"resource.kubernetes.io/pod-claim-name": "fast"})
     at.prepared(c)
     spec = json.loads((at.netclaim.cdi_dir / f"{nc.DRIVER}_metadata_{c.uid}_net.json").read_text())
-    mount, = spec["devices"][0]["containerEdits"]["mounts"]
+    mount, _gate = spec["devices"][0]["containerEdits"]["mounts"]
     assert mount["containerPath"] == ("/var/run/kubernetes.io/dra-device-attributes/resourceclaimtemplates/"
                                       f"fast/net/{nc.DRIVER}-metadata.json")
     assert '"podClaimName": "fast"' in open(mount["hostPath"], encoding="utf-8").read()

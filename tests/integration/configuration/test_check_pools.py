@@ -15,9 +15,12 @@ SYSCTL = '              interfaceSysctlIPv4:\n                rp_filter: "2"\n'
 # Turns the network of dpdk.yaml into a pool with the field driver.
 DPDK_AS_POOL = [
     ("networks:", "deviceManagerConfigs: {sriov: {enabled: true}}\n  pools:"),
-    ("type: sriov\n      parent: ens2f0\n      count: 8", "filter: {}"),
+    ("type: sriov\n      parent: ens2f0\n      count: 8\n      vlan: 42", "filter: {}"),
     ("parameters:\n        driver:", "driver:"),
 ]
+REQUEST = "deviceClassName: dpdk.networkdriver.cilium.io\n"
+OPAQUE = "{driver: networkdriver.cilium.io, parameters: {interface: {mtu: 1400}}}"
+MTU_IN_THE_CLAIM = REQUEST, f"{REQUEST}      config:\n        - opaque: {OPAQUE}\n"
 
 
 def check(text, *options):
@@ -48,13 +51,13 @@ CERTAIN = {
     "vf-of-a-macvlan": ("macvlan", [beside(NAME, "vf: {trust: true}")], "vf: is for VFs", 1),
     "mtu-in-a-vfio-network": (
         "dpdk",
-        [beside("vlan: 42", "interface: {mtu: 1400}")],
+        [MTU_IN_THE_CLAIM],
         "and with interface.mtu the claim is for",
         1,
     ),
     "mtu-in-a-vfio-pool": (
         "dpdk",
-        [*DPDK_AS_POOL, beside("vlan: 42", "interface: {mtu: 1400}")],
+        [*DPDK_AS_POOL, MTU_IN_THE_CLAIM],
         "without an interface",
         1,
     ),

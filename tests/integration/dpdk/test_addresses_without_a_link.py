@@ -90,6 +90,7 @@ def test_source_that_needs_an_interface(node, source):
     path = node.config_path.with_name("refused.json")
     path.write_text(json.dumps(nc.config({}, []) | {"spec": {"networks": [DPDK | source]}}))
     assert "needs an interface" in node.run_statctl("check", path).stderr
-    start(node, DPDK, {"name": "lan", "type": "sriov", "parent": "port9"} | source)
+    other = {"name": "lan", "type": "sriov", "parent": "port9"} | source
+    start(node, DPDK | {"limits": [{"addressPools": ["lan"]}]}, other)
     with pytest.raises(mprpc.Error, match="which needs an interface"):
         node.use(function, {"interface": {"addressPool": "lan"}}).prepare()

@@ -179,7 +179,7 @@ def test_addresses_that_the_pod_has_added_stay_forbidden_in_a_new_table(node):
 
 def test_slaac_address_is_allowed_in_a_new_table(node):
     """With stable-privacy it has another identifier than the link-local address."""
-    sysctls = {"stable_secret": "fd00::1", "accept_dad": "0"}
+    sysctls = {"stable_secret": "fd00::1", "accept_dad": "0", "autoconf": "1"}
     interface = {"addrGenMode": "stable-privacy"}
     prefix = struct.pack("!BBBBII4x", 3, 4, 64, 0xC0, 600, 600)  # RFC 4861, 4.6.2
     prefix += socket.inet_pton(socket.AF_INET6, "fd00:9::")

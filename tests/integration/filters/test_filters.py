@@ -119,8 +119,8 @@ def test_path_mtu_discovery_when_nothing_may_come_in(node, family):
 
 
 def test_forwarded_packets_are_filtered_too(node):
-    node.start_filtered(ingress=[])
-    with node.use(0, at(5, interface={"forwarding": True})) as use:
+    node.start_filtered(ingress=[], parameters={"interface": {"forwarding": True}})
+    with node.use(0, at(5)) as use:
         node.world.peer.ip(f"route add 10.244.0.1 via {own(5)[0]}")
         assert not node.connects(use, node.world.peer, node.world.node, "10.244.0.1", 80)
 
@@ -222,6 +222,8 @@ def test_most_rules(node, counts):
 def test_filter_that_takes_long_on_a_busy_node(node):
     """strace(1) delays the second request of each child of netnsd: a transaction of nftables."""
     node.start_filtered(ingress=WEB)
+    use = node.use(0, at(5))
+    use.prepare()
     delay = node.procs.start(
         shutil.which("strace"),
         *("-f", "-o", "/dev/null", "-p", node.daemons["netnsd"].pid),
@@ -229,7 +231,7 @@ def test_filter_that_takes_long_on_a_busy_node(node):
         name="strace",
     )
     delay.wait_log("attached")
-    with node.use(0, at(5)) as use:
+    with use:
         delay.kill()
         assert node.accepts(use, own(5)[0], 80) and not node.accepts(use, own(5)[0], 81)
 

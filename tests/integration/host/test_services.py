@@ -206,7 +206,9 @@ def test_mistakes_fail(host):
     host.path("/etc/netclaim/run/odd.yaml").write_text(
         json.dumps(claim | {"kind": "ResourceClaim"})
     )
+    host.sh("touch /etc/netclaim/run/dns.yml; ip netns add dns; ip -n dns link add own type bridge")
     for name, instance, cause in (
+        ("zero", "dns", "there is no file /etc/netclaim/run/dns.yaml"),
         ("one", "bad", "bad.yaml"),
         ("two", "two:lna", 'no network "lna"'),
         ("three", "odd", 'no network "x"'),
@@ -215,6 +217,7 @@ def test_mistakes_fail(host):
         host.sh(f"if systemctl start {name}; then exit 1; fi")
         wait_state(host, f"netclaim@{instance}", "failed")
         wait_shown(host, f"netclaim@{instance}", cause)
+    host.sh("ip -n dns link show own")  # the namespace of that name is another program's
 
 
 def test_stop_ends_the_wait(host):

@@ -71,6 +71,18 @@ def test_addresses(at):
     assert generation == 3 and "ips" not in device["networkData"]
 
 
+def test_gate_opens_with_the_first_attach(at):
+    def gate():
+        (spec,) = at.netclaim.cdi_dir.glob("*.json")
+        _, mount = json.loads(spec.read_text())["devices"][0]["containerEdits"]["mounts"]
+        return mount["hostPath"].removeprefix("/proc/sys/net/ipv4/conf/")
+
+    at.prepared(at.claim("c1", [result("dummy0")]))
+    assert gate() == "netclaim has not attached the device/tag"
+    at.attach()
+    wait_for(lambda: gate() == "dummy0/tag", what="the open gate")
+
+
 def test_what_is_known_before(at):
     """What the device and the claim say is in the file from the beginning, and the attach changes nothing."""
     at.dummy.publish([{**dedicated("dummy0"), "hardwareAddress": NETWORK["hardwareAddress"]}])
@@ -104,7 +116,7 @@ def test_without_draplugind(at, statd_ends):
 
 
 def test_draplugind_is_called_for_what_is_new(at):
-    """Once for a claim, and not for a pod that another statd attaches again."""
+    """Once for a claim and connection, and not for a pod that another statd attaches again."""
     claim = at.claim("c1", [result("dummy0"), result("dummy1", "other")])
     at.prepared(claim)
     at.draplugind.stop()
@@ -123,12 +135,13 @@ def test_draplugind_is_called_for_what_is_new(at):
     at.restart_statd()
     at.netclaim.wait_peer("netnsd", "connected")
     front = be_draplugind()
+    wait_for(lambda: len(told) == 2, what="the call that opens the gates")
     at.dummy.attached = NETWORK
     at.attach()
-    assert len(at.dummy.asked("device.attach")) == 2 and len(told) == 1
+    assert len(at.dummy.asked("device.attach")) == 2 and len(told) == 2
     at.dummy.attached = {**NETWORK, "ips": ["192.0.2.9/24"]}
     at.attach("sandbox-2")
-    assert told[1:] == [["192.0.2.9/24"]]
+    assert told[2:] == [["192.0.2.9/24"]]
     front.close()
 
 
@@ -184,5 +197,5 @@ def test_request_with_devices_of_two_drivers(at):
     at.prepared(claim)
     assert [d["name"] for d in at.read(claim)[1]] == ["dummy0"]
     spec, = at.netclaim.cdi_dir.glob("*.json")
-    mount, = json.loads(spec.read_text())["devices"][0]["containerEdits"]["mounts"]
+    mount, _gate = json.loads(spec.read_text())["devices"][0]["containerEdits"]["mounts"]
     assert mount["containerPath"].endswith(f"/resourceclaims/c1/net/{nc.DRIVER}-metadata.json")

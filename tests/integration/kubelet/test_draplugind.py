@@ -331,6 +331,9 @@ def test_prepares_and_unprepares_a_claim(node):
         "devices": [{"name": f"{UID}_net", "containerEdits": {"mounts": [{
             "hostPath": str(path),
             "containerPath": f"{IN_CONTAINER}/resourceclaims/c1/net/{DRIVER}-metadata.json",
+            "options": ["ro", "bind"]}, {
+            "hostPath": "/proc/sys/net/ipv4/conf/net1/tag",
+            "containerPath": f"{IN_CONTAINER}/resourceclaims/c1/net/{DRIVER}-metadata.json.gate-0",
             "options": ["ro", "bind"]}]}}],
     }
     assert node.cdi_path().stat().st_mode & 0o777 == 0o644

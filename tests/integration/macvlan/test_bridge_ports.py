@@ -311,7 +311,7 @@ def test_parameters_that_are_refused(node):
     with Use(node, "lan-0", mac):
         for parameters, cause in (
             (mac, "another pod has the MAC address 02:00:00:00:00:07;"),
-            ({"interface": {"hardwareAddr": identity(node)[0]}}, "is the address of parent br0"),
+            ({"interface": {"hardwareAddr": identity(node)[0]}}, "because the node has it on"),
             ({"rdma": True}, "parameters.rdma: not supported with type bridge"),
             ({"vlan": 5}, "the children of lan the type bridge"),
         ):

@@ -241,6 +241,7 @@ def test_macvlan_of_the_host_is_silent_and_takes_no_router(node):
 def test_pod_does_not_divert_the_node(node, commands, message):
     configure(node.world.node, *commands)
     node.start(ON)
+    node.change_pool(limits=[{}])
     with node.use(0, at()) as use:
         assert on_host(node) == (set(), set())
         wait_for(lambda: message in str(use.claim.status), 10, lambda: str(use.claim.status))
@@ -277,6 +278,7 @@ def test_note_follows_the_kernel_after_a_restart(node, is_limited):
 def test_only_the_addresses_of_the_allocation_count(node):
     """Of two pods with one address the later has it, until it ends."""
     node.start(ON)
+    node.change_pool(limits=[{}])
     with node.use(0, at()) as first:
         with node.use(1, at()) as second:
             check_reached(node, second)

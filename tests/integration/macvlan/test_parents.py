@@ -218,7 +218,9 @@ def test_macvlan_and_ipvlan_exclude_each_other(node):
 
 
 def test_address_of_the_parent_is_refused(node, world):
+    """No limit can allow it."""
     node.start()
+    node.change_pool(limits=[{}])
     use = node.use(0, {"interface": {"hardwareAddr": link_in(world.node, PARENT)["address"]}})
     with pytest.raises(mprpc.Error, match=f"is the address of parent {PARENT}"):
         use.prepare()

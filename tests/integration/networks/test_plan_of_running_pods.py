@@ -87,7 +87,9 @@ def test_gateway_that_a_running_pod_has(node, field, is_of_pod):
 def test_pod_with_a_static_address_may_be_the_gateway(node):
     node.start_networks(NETWORK)
     with Use(node, "lan-0", {"interface": {"addresses": ["192.0.2.254/24"]}}):
-        done = node.plan(NETWORK | {"gateways": ["192.0.2.254"]})
+        changed = NETWORK | {"gateways": ["192.0.2.254"]}
+        assert "because it is a gateway of network lan" in node.plan(changed).stdout
+        done = node.plan(changed | {"limits": [{}]})
     assert done.returncode == 0 and "1 running pod" in done.stdout, done.stdout
 
 

@@ -449,8 +449,7 @@ def test_virtual_address_outside_the_subnet_answers_by_udp_too(node, world):
 
 def test_packets_that_the_pod_forwards_for_its_lan_keep_their_way(node):
     """A VPN gateway sends them by its default route, although their source is in its subnet."""
-    with web(node, ROUTED) as use:
-        use.pod.run("sysctl", "-w", "net.ipv4.ip_forward=1")
+    with web(node, ROUTED | {"parameters": {"interface": {"forwarding": True}}}) as use:
         assert way(use.pod, OUTSIDE[0], f"{HOST[0]} iif net1") == "eth0"
 
 

@@ -62,7 +62,7 @@ def advertise_until_taken(world, pod):
 
 
 def test_pods_treat_advertisements_as_before_a_dip(node, world):
-    node.start_networks(NETWORK)
+    node.start_networks(NETWORK | {"routerAdvertisements": True})
     with (
         node.use("lan-0", NO_ADVERTISEMENTS) as deaf,
         node.use("lan-1", {"interfaceSysctlIPv6": {"disable_ipv6": "1"}}) as disabled,

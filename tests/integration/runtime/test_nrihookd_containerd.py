@@ -32,7 +32,7 @@ class Hooked:
                                         via=self.lab.via)
         self.process.wait_log("registered with the container runtime.*containerd")
 
-    def cdi_device(self, claim):
+    def cdi_device(self, claim, gate=None):
         """Makes the metadata file and the CDI device of a claim with one request, as draplugind does;
         returns the device."""
         path = f"kubelet/plugins/{DRIVER}/dra-device-metadata/{claim}/net/metadata.json"  # in /run, inside
@@ -40,11 +40,12 @@ class Hooked:
         (self.lab.run / path).parent.mkdir(parents=True)
         (self.lab.run / path).write_text("{}")
         mount = {"hostPath": f"/run/{path}", "containerPath": target, "options": ["ro", "bind"]}
+        gates = [mount | {"hostPath": f"/proc/sys/net/ipv4/conf/{gate}/tag", "containerPath": f"{target}.gate-0"}] * bool(gate)
         name = claim.replace("_", "-")
         self.cdi_file = self.lab.run / "cdi" / f"{DRIVER}_{name}.json"
         self.cdi_file.write_text(json.dumps({
             "cdiVersion": "0.5.0", "kind": f"{DRIVER}/metadata",
-            "devices": [{"name": f"{name}_net", "containerEdits": {"mounts": [mount]}}]}))
+            "devices": [{"name": f"{name}_net", "containerEdits": {"mounts": [mount, *gates]}}]}))
         return f"{DRIVER}/metadata={name}_net"
 
     def remove_cdi(self):
@@ -134,6 +135,18 @@ def test_container_of_sandbox_that_is_new_to_us(hooked):
     hooked.process.wait_log("lost statd")
     pod.start_container("c2")
     hooked.statd.front.start()
+
+
+def test_gate_decides_only_while_nrihookd_is_away(hooked):
+    device = hooked.cdi_device("default_c1", gate="net1")
+    pod = hooked.lab.pod("p1")
+    with pytest.raises(cri.RpcError, match="conf/net1/tag"):
+        pod.start_container("without-its-link", [device])
+    hooked.start()
+    pod.start_container("admitted", [device])
+    hooked.process.stop()
+    hooked.lab.check("nsenter", f"--net={pod.netns()}", "ip", "link", "add", "net1", "type", "bridge")
+    pod.start_container("with-its-link", [device])
 
 
 def test_container_that_was_given_a_claim(hooked):

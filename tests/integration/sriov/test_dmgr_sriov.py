@@ -498,7 +498,7 @@ PORT = "0000-01-00-0"
 @pytest.fixture
 def port(statd, start, host):
     """The physical function as a device, when a pool offers such ones."""
-    statd.more = {"offersPhysicalFunctions": True}
+    statd.more = {"offersPhysicalFunctions": True, "inheritsAddresses": True}
     host.add("pf0")
     host.ip("link set pf0 up")
     host.ip("addr add 10.77.0.1/24 dev pf0")

@@ -117,7 +117,7 @@ def has_waiting_call(node):
 def test_adapter_that_resets_delays_no_other_pod(node, step, done):
     function, before, use = start(node, "mlx5")
     use.pod.ip("link set net1 mtu 1300")  # the adapter refuses to restore that
-    other = node.use(node.simulation.adapters[1].functions[0], PARAMETERS)
+    other = node.use(node.simulation.adapters[1].functions[0], {"podIfName": "net1"})
     if step == "attach":
         other.prepare()
     function.adapter.reset(3600)

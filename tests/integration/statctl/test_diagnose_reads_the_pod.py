@@ -156,7 +156,7 @@ def test_two_faults_are_both_named(node, world):
     with web(node, NETWORK | {"gateway": ROUTER[0], "routes": routes}) as use:
         assert node.statctl("diagnose", "web").endswith("\nNo fault was found.\n")
         use.pod.ip("route delete 10.9.0.0/16")
-        use.pod.run("nft", "flush ruleset")
+        use.pod.run("nft", "delete table inet netclaim")
         world.host.ip(f"address add {OWN}/24 dev {UPLINK}")
         causes = node.statctl("diagnose", "web").split("Likely cause: ")[1:]
         assert all("\nCure: " in cause for cause in causes)
