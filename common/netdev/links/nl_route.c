@@ -287,7 +287,7 @@ static struct ip_prefix sample_of(struct ip_prefix subnet)
 	if (ip_prefix_is_default(&subnet))
 		return ip_prefix_from(ip_prefix_is_v6(&subnet) ? "2001:2::ffff" : "198.19.255.254");
 	for (unsigned bit = subnet.length; bit + 1 < subnet.bits; bit++)
-		subnet.bytes[bit / 8] |= 0x80 >> bit % 8;
+		subnet.bytes[bit / 8] |= (uint8_t)(0x80u >> bit % 8);
 	return subnet;
 }
 
