@@ -1061,6 +1061,8 @@ netclaim's filters differ from the daemons that enforce policies for Multus:
 
 - The MAC address of a macvlan or VF is derived from the pod's name, unless the definition has
   _mac_ or the mode _passthru_. Set _interface.stableMAC: false_ to turn that off.
+- A pod with only IPv4 addresses ignores router advertisements, and no pod forwards packets. Set
+  _routerAdvertisements_ or _interface.forwarding_ in the network if it must.
 - Without _multusAnnotation_, the interface is named _netN_, where N is the lowest free number.
 - The plugin vlan gives one pod on each node a VLAN interface with the parent's MAC address.
   netclaim gives each pod a macvlan in that VLAN.

@@ -31,7 +31,7 @@ static void on_asked(void *, int *fd)
 
 struct listener *liveness_serve(uv_loop_t *loop, int *fd)
 {
-	return listener_new(loop, fd, "the liveness socket", on_asked, nullptr);
+	return listener_new(loop, fd, "the liveness socket", on_asked, NULL);
 }
 
 int liveness_ask(const char *path, struct err *err)

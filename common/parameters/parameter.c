@@ -162,7 +162,8 @@ static bool is_in_interface(const struct parameter *outer, const struct paramete
 static const void *record_below(
 	const struct parameter *outer, const struct device_config *config, const void *none)
 {
-	const void *record = *(void *const *)((const char *)config + outer->field.offset);
+	const void *record =
+		*(void *const *)(const void *)((const char *)config + outer->field.offset);
 
 	return record ? record : none;
 }

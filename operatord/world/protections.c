@@ -38,11 +38,23 @@ static bool switch_is_as_strict(const json_t *older, const json_t *newer)
 	return json_is_true(older) || json_is_false(newer);
 }
 
-/* An empty list allows everything. A further entry admits further namespaces, unless it takes them from an entry for all others. */
+/* Whether an entry may allow what a claim cannot do by default: statd/plan/claim_final.h. */
+static bool may_grant(const json_t *limits)
+{
+	JSON_FOR_EACH (limit, limits)
+		if (json_object_size(limit) == 0 || json_object_get(limit, "vlans") ||
+			json_object_get(limit, "addressPools") ||
+			json_object_get(limit, "subnets") ||
+			json_object_get(limit, "parameters"))
+			return true;
+	return false;
+}
+
+/* An empty list admits all namespaces. A further entry admits further ones, unless it takes them from an entry for all others. */
 static bool limits_are_as_strict(const json_t *older, const json_t *newer)
 {
 	if (json_array_size(newer) == 0)
-		return true;
+		return !may_grant(older);
 	JSON_FOR_EACH (limit, older)
 		if (json_array_size(json_object_get(limit, "namespaces")) == 0 &&
 			!has_all_elements(older, newer))
@@ -147,13 +159,16 @@ static json_t *with_protection(const struct merge *m, const json_t *entry,
 }
 
 static void keep_protection(struct merge *m, const struct form *form, size_t at,
-	const struct protection *p, const json_t *value)
+	const struct protection *p, const json_t *successor)
 {
+	const json_t *value = protection_value(p, successor);
 	const json_t *entries = json_object_get(m->spec, form->list);
 	const json_t *entry = json_array_get(entries, at);
-	json_auto_t *candidate = NULL;
+	json_auto_t *candidate = NULL, *no_limits = json_array();
 	bool is_kept;
 
+	if (!value && str_equal(p->name, "limits") && successor)
+		value = no_limits;
 	if (!value || p->is_as_strict(protection_value(p, entry), value))
 		return;
 	candidate = with_member(m->spec, form->list, shallow_copy(entries));
@@ -181,7 +196,7 @@ static void keep_all_protections(struct merge *m, const json_t *older)
 				successor = find_named(m->newer, "pools", name);
 			ARRAY_FOR_EACH (const struct protection, p, protections,
 				ARRAY_SIZE(protections))
-				keep_protection(m, form, i, p, protection_value(p, successor));
+				keep_protection(m, form, i, p, successor);
 		}
 }
 

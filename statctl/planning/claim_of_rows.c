@@ -7,8 +7,8 @@
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
 #include "statd/example/example_claim.h"
-#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_limits.h"
 
 /* One row, and who may have set its parameters. */
 struct authors {

@@ -12,10 +12,11 @@
 #include "statctl/planning/planners.h"
 #include "statctl/planning/reboot.h"
 #include "statctl/planning/tried_fields.h"
-#include "statd/addresses/address_holders.h"
+#include "statd/plan/address_holders.h"
 #include "statd/plan/claim_capacity.h"
 #include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_limits.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/slices/empty_pool.h"
 

@@ -13,6 +13,7 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/plan/claim_names.h"
+#include "statd/plan/claim_fence.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/inspection.h"
@@ -179,7 +180,7 @@ static bool is_in_place(const struct goal *g, const char *key, const struct allo
 		row->files_due.v)
 		return false;
 	return !row->leased && !row_has_rdma(row) && !config_is_member(row->config) &&
-	       addressing != ADDRESSING_SLAAC && !row_is_behind(g->s, row);
+	       addressing != ADDRESSING_SLAAC && !link_is_behind(g->s, row);
 }
 
 /* An unprepare that failed may have freed some members. */
@@ -230,6 +231,8 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		if (!is_attached(g, row) &&
 			(row_has_tables_in_pod(row) || strlist_has(&g->s->uncompared, key)))
 			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_TABLES);
+		if (!is_attached(g, row) && fence_is_outdated(row))
+			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
 		if (row->is_inspection_due.v)
 			inspection_resume(g->s, key);
 		++*ret_there;

@@ -6,8 +6,8 @@
 #include "common/record/check.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/pool_subnets.h"
-#include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_limits.h"
 
 /* --- the origins of addresses, which release 0.5.0 does not record ------------------------ */
 

@@ -21,23 +21,6 @@ static const char *const router_sysctls[] = {
 	"interfaceSysctlIPv6.force_forwarding",
 };
 
-void row_list_own(const struct alloc_row *row, struct strlist *to)
-{
-	cleanup_free char *words = xstrdup(row->own_parameters ? row->own_parameters : "");
-
-	for (char *rest = words, *word; (word = strsep(&rest, " "));)
-		if (*word)
-			strlist_add(to, word);
-}
-
-bool row_claim_sets(const struct alloc_row *row, const char *path)
-{
-	cleanup_strlist struct strlist own = {};
-
-	row_list_own(row, &own);
-	return strlist_has(&own, path);
-}
-
 /* --- what the limits allow ---------------------------------------------------------------- */
 
 /* The entry {}. One that only names namespaces reserves the network, and allows nothing more. */
@@ -49,7 +32,7 @@ static bool allows_all(const struct limit *limit)
 
 static bool allows(const struct limit *limit, const char *path)
 {
-	cleanup_strlist struct strlist allowed = {};
+	cleanup_strlist struct strlist allowed = {0};
 
 	if (limit)
 		limit_allowed(limit, &allowed);
@@ -225,8 +208,8 @@ int final_check_row(
 	const struct node_config_spec *spec, const struct alloc_row *row, struct err *err)
 {
 	const struct pool *pool = pool_of_row(spec, row);
-	cleanup_strlist struct strlist own = {};
-	struct device_config given = {};
+	cleanup_strlist struct strlist own = {0};
+	struct device_config given = {0};
 	const struct final_use use = {row->claim_namespace, row->config, &given, &own,
 		address_pool_is_foreign(
 			&spec->pools, pool, config_interface(row->config)->address_pool)};

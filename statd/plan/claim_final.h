@@ -33,7 +33,3 @@ bool row_must_have_free_address(const struct node_config_spec *spec,
 	const struct alloc_row *row, const struct ip_prefix *address);
 /* Whether the row's claim has chosen its MAC address, and no limit lets it have any one. */
 bool row_must_have_free_mac(const struct node_config_spec *spec, const struct alloc_row *row);
-
-/* The main paths of what the row's claim sets. */
-void row_list_own(const struct alloc_row *row, struct strlist *to);
-bool row_claim_sets(const struct alloc_row *row, const char *path);

@@ -10,7 +10,6 @@
 
 #include "common/record/mp.h"
 #include "statd/plan/claim_annotation.h"
-#include "statd/plan/claim_final.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
 
@@ -145,6 +144,23 @@ void own_configs_list(
 		if (!str_equal(configs->v[i].config.source, "FromClass") &&
 			config_applies(&configs->v[i].config, request))
 			parameters_list(&configs->v[i].parameters, to);
+}
+
+void row_list_own(const struct alloc_row *row, struct strlist *to)
+{
+	cleanup_free char *words = xstrdup(row->own_parameters ? row->own_parameters : "");
+
+	for (char *rest = words, *word; (word = strsep(&rest, " "));)
+		if (*word)
+			strlist_add(to, word);
+}
+
+bool row_claim_sets(const struct alloc_row *row, const char *path)
+{
+	cleanup_strlist struct strlist own = {0};
+
+	row_list_own(row, &own);
+	return strlist_has(&own, path);
 }
 
 /* --- all of it ---------------------------------------------------------------------------- */

@@ -34,6 +34,10 @@ extern const struct value_limit value_limits[LIMIT_MAX];
 /* Whether the value of a parameter is within the entry. */
 bool limit_allows(const struct limit *limit, const struct parameter_at *at);
 
+/* The main paths of what the row's claim sets. */
+void row_list_own(const struct alloc_row *row, struct strlist *to);
+bool row_claim_sets(const struct alloc_row *row, const char *path);
+
 struct limits_use {
 	const char *namespace;
 	const struct device_config *config; /* of class and claim together */

@@ -19,7 +19,7 @@
 
 #include "common/base/log.h"
 #include "common/record/check.h"
-#include "statd/addresses/address_holders.h"
+#include "statd/plan/address_holders.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/allocations/address_rivals.h"
@@ -27,6 +27,7 @@
 #include "statd/allocations/rows.h"
 #include "statd/plan/claim_final.h"
 #include "statd/plan/claim_follow.h"
+#include "statd/plan/claim_limits.h"
 
 const char *address_at(const struct goal *g, const struct allocation *a, size_t i)
 {

@@ -199,15 +199,14 @@ void link_describe(struct goal *g, struct allocation *a)
 	(void)allocation_put(g, a, &row);
 }
 
-bool row_is_behind(struct statd *s, const struct alloc_row *row)
+bool link_is_behind(struct statd *s, const struct alloc_row *row)
 {
 	const struct link_facts facts = link_facts_of(s, row);
 	struct device_config config;
 	struct err err;
 	bool differs;
 
-	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED) ||
-		(row->state.v == STATE_ATTACHED && fence_is_outdated(row)))
+	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
 		return true;
 	if (!can_follow(s, row))
 		return false;
@@ -216,6 +215,12 @@ bool row_is_behind(struct statd *s, const struct alloc_row *row)
 		  !rec_equal(&rec_device_config, &config, row->config);
 	rec_fini(&rec_device_config, &config);
 	return differs || cluster_hash_of(s, row).v != row->cluster_hash.v;
+}
+
+bool row_is_behind(struct statd *s, const struct alloc_row *row)
+{
+	return (row->state.v == STATE_ATTACHED && fence_is_outdated(row)) ||
+	       link_is_behind(s, row);
 }
 
 /* --- the steps ---------------------------------------------------------------------------- */

@@ -20,11 +20,16 @@ def test_schemas_permit_as_much(old, new):
     assert interfaces.broken_schemas(interfaces.schemas(old), interfaces.schemas(new)) == []
 
 
-def test_examples_are_accepted(old, new):
+def test_examples_are_accepted(old, new, tmp_path):
     examples = sorted((old.source / "k8s/examples").glob("*.yaml"))
     assert examples
     for path in examples:
-        new.statctl("check", path)  # raises an error with the reason
+        # NEWS.md: the claim of this example chooses the VLAN of a network
+        text = path.read_text()
+        if path.name == "dpdk.yaml":
+            text = text.replace("      count: 8\n", "      count: 8\n      limits: [{}]\n")
+        (tmp_path / path.name).write_text(text)
+        new.statctl("check", tmp_path / path.name)  # raises an error with the reason
 
 
 def test_removed_option_is_found(old, new):

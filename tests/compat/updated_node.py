@@ -174,10 +174,10 @@ class UpdatedNode(nc.Netclaim):
         assert code == 0, f"{nri_wire.EVENT_NAMES[event]} of the pod of {pod.device}: {text}"
 
     def mounts(self, pod):
-        """The files that the runtime mounts into the pod's containers."""
+        """The files that the runtime mounts into the pod's containers, without their gates."""
         specs = [path.name + path.read_text() for path in self.cdi_dir.iterdir()]
         own = "".join(spec for spec in specs if pod.claim.uid in spec)
-        return re.findall(r'"hostPath": *"([^"]+)"', own)
+        return re.findall(r'"hostPath": *"((?!/proc/sys/)[^"]+)"', own)
 
     # --- what users see
 

@@ -128,6 +128,8 @@ class Dhcp(Healthy):
 
 
 class Slaac(Healthy):
+    fields = {"routerAdvertisements": True}
+
     def build(self):
         super().build()
         prefix = f"--dhcp-range={self.lan.address(0, 1)},ra-only"
@@ -144,6 +146,8 @@ class Slaac(Healthy):
 
 
 class OnlySlaac(Slaac):
+    fields = {}
+
     def build(self):
         super().build()
         self.lan.leave_out("subnet", "range", "gateway")

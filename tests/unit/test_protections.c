@@ -34,6 +34,8 @@ static const struct undo {
 		.kept = "antiSpoofing of network lan, macSpoofCheck of network lan"},
 	{OLD("'limits': []"), NEWER("'limits': [" TEAM("a") "]"),
 		OLD("'limits': [" TEAM("a") "]"), .kept = "limits of network lan"},
+	{OLD("'limits': [{}]"), NEWER("'mtu': 1400"), OLD("'limits': []"),
+		.kept = "limits of network lan"},
 	{OLD("'limits': [{}]"), NEWER("'limits': [{}, {'namespaces': ['a'], 'vlans': [1]}]"),
 		OLD("'limits': [{}, {'namespaces': ['a'], 'vlans': [1]}]"),
 		.kept = "limits of network lan"},

@@ -40,10 +40,12 @@ def conflict_line(node):
 
 
 @pytest.mark.slow
-def test_look_after_the_attach_finds_it_where_the_node_has_no_address(node, world):
+def test_look_after_the_attach_finds_a_host_that_has_come_since_the_prepare(node, world):
+    node.start_networks(on_wire(TAKEN["IPv4"]), statd=("--watch-interval", "1"))
+    use = pod_named(node, "web")
+    use.prepare()
     world.peer.ip(f"address add {TAKEN['IPv4']} dev {WIRE}")
-    node.start_networks(on_wire(TAKEN["IPv4"]))
-    with pod_named(node, "web"):
+    with use:
         wait_for(lambda: kinds(node) == ["address-conflict"], 10, "the problem")
 
 

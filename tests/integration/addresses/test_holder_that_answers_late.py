@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The kubelet tries again until a pod starts, so one late answer must not let it take an address."""
+"""The kubelet tries until a pod starts, so one late answer must not give the pod an address."""
 
 import pytest
 

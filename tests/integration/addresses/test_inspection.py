@@ -132,7 +132,7 @@ def advertise(node, world, *more):
 
 @pytest.mark.parametrize("is_late", [False, True], ids=["before the pod", "after the inspection"])
 def test_advertised_address_is_in_the_status(node, world, is_late):
-    node.start_networks(NETWORK)
+    node.start_networks(NETWORK | {"routerAdvertisements": True})
     if not is_late:
         advertise(node, world)
     with node.use("lan-0") as use:
@@ -158,7 +158,9 @@ def test_network_refuses_advertisements(node, world, rundir):
     world.callback(router.stop)
     wire = {"parent": "second", "subnet": "10.8.0.0/24", "gateway": PEER[0]}
     refusing = wire | {"name": "shut", "range": "10.8.0.20", "routerAdvertisements": False}
-    node.start_networks(refusing, wire | {"name": "open", "range": "10.8.0.30"})
+    node.start_networks(
+        refusing, wire | {"name": "open", "range": "10.8.0.30", "routerAdvertisements": True}
+    )
     with node.use("shut-0") as shut, node.use("open-0") as other:
         wait_for(lambda: len(published(other)) == 2, 30, "the other pod's address")
         assert addresses_of(shut.pod) == published(shut) == ["10.8.0.20"]
@@ -185,7 +187,7 @@ def test_network_without_addresses_refuses_advertisements(node, world):
 
 
 def test_advertised_prefix_without_an_address_is_removed(node, world):
-    node.start_networks(NETWORK)
+    node.start_networks(NETWORK | {"routerAdvertisements": True})
     with node.use("lan-0") as use:
 
         def routes():

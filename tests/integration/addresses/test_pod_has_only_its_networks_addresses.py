@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The LAN's router advertises a prefix. A pod forms an address in it only if its network says so."""
+"""The router advertises a prefix. A pod forms an address in it only if its network says so."""
 
 import pytest
 

@@ -73,9 +73,9 @@ class Node(nc.Netclaim):
             self.lab.cri.remove_container(container)
         self.containers = {}
 
-    def probe(self, kind):
-        """The status of a probe's command in the container of statd."""
-        [container] = [found for found in self.spec["containers"] if f"{kind}Probe" in found]
+    def probe(self, kind, name="statd"):
+        """The status of a probe's command in its container."""
+        [container] = [found for found in self.spec["containers"] if found["name"] == name]
         return self.lab.cri.execute(self.containers[container["name"]], *container[f"{kind}Probe"]["exec"]["command"])[0]
 
     def logs(self):
@@ -124,6 +124,7 @@ def test_a_pod_gets_its_device(node):
     with node.kubelet() as kubelet:
         kubelet.register(20)
         wait_for(lambda: node.probe("readiness") == node.probe("liveness") == 0, 20, "the probes")
+        assert node.probe("liveness", "nrihookd") == 0
         pod_uid = str(uuid.uuid4())
         claim = nc.Claim(node, "c1", [nc.result("dummy0")], config=[nc.opaque(PARAMETERS)], pod_uid=pod_uid)
         entry = kubelet.prepare([claim.ref])[claim.uid]

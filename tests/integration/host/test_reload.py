@@ -66,7 +66,7 @@ def test_status_agrees_with_the_services(host):
     assert host.wait_address("web") == address and host.wait_address("cam")
     assert not host.lan.answers(address, host.lan.client)
     wait_status(host, "192.168.1.11 does not answer, but the previous one", 40)
-    assert "waits for its network" not in host.sh("statctl status")
+    assert "waits for its network" not in host.sh("statctl status && exit 1; [ $? = 4 ]")
 
 
 def test_typing_error(host):

@@ -220,16 +220,16 @@ FRONTS = ("netclaim-draplugind", "netclaim-nrihookd")
 OPTIONAL = ("netclaim-ipam-dhcp", "netclaim-ipam-cni")
 
 
-def test_instance_without_claim_or_network_is_skipped(started):
-    """It may be enabled on hosts of which only some have its file. A namespace of that name is not its own."""
+def test_instance_without_claim_or_network_fails(started):
+    """A namespace of that name is not its own."""
     started.run("ip", "netns", "add", "spare")
     try:
-        started.run("systemctl", "start", "netclaim@spare")
-        assert started.show("netclaim@spare", "ActiveState") == "inactive"
+        started.run("systemctl", "start", "netclaim@spare", check=False)
+        assert started.show("netclaim@spare", "ActiveState") == "failed"
         assert started.run("ip", "netns").split()[:1] == ["spare"]
         procs_module.wait_for(lambda: "lists no network spare" in started.journal(), 10, "the reason")
     finally:
-        started.run("systemctl", "stop", "netclaim@spare")
+        started.run("systemctl", "reset-failed", "netclaim@spare")
         started.run("ip", "netns", "delete", "spare", check=False)
 
 

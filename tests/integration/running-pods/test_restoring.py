@@ -10,7 +10,6 @@ import pytest
 from lan_node import NETWORK, OF_POOL, RANGE, RANGE6, LanNode, addresses_of, kinds, network_ready
 from nsfd import Netns
 from procs import BUILD, STATD_USER, wait_for
-from real_lan import wait_own_address
 from scrape import ENDPOINT, Metrics
 from world import (
     HOST,
@@ -236,7 +235,6 @@ def test_filter_comes_back(node, world, command):
 def test_firewall_that_keeps_flushing_is_reported(node, world):
     start(node, FILTERED, 1)
     with node.use("lan-0") as use:
-        wait_own_address(use.pod)  # a later update would set the filter again
         for times in 1, 2, 3:
             use.pod.run("nft", "flush ruleset")
             wait_restored(node, TABLES, times)

@@ -318,7 +318,9 @@ def test_whole_port(procs, rundir, functions):
         sriovlib.set_count(port, VFS)
     wait_links(functions)
     node = Node(procs, rundir)
-    node.configure(configuration(offer=["physicalFunctions", "virtualFunctions"]))
+    config = configuration(offer=["physicalFunctions", "virtualFunctions"])
+    config["spec"]["deviceManagerConfigs"]["sriov"]["nics"] = [pf]  # although the node has an address on it
+    node.configure(config)
     ip("link", "set", link_of(pf), "alias", "uplink of rack 3", "txqueuelen", 99)
     ip("addr", "add", "10.67.0.1/24", "dev", link_of(pf))
     before, offers = sriovlib.snapshot(), sriovlib.negotiation(link_of(pf))

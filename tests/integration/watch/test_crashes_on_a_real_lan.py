@@ -15,7 +15,7 @@ PODS = 4
 
 @pytest.mark.parametrize("addresses", ["range", "dhcp"])
 def test_each_daemon_crashes_and_then_all(node, addresses):
-    lan = node.add_lan("lan")
+    lan = node.add_lan("lan", routerAdvertisements=True)
     lan.route_outside()
     lan.make_real()
     if addresses == "dhcp":

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/addresses/address_holders.h"
+#include "statd/plan/address_holders.h"
 
 #include "common/record/json_member.h"
 #include "statd/addresses/claim_defaults.h"
