@@ -532,10 +532,7 @@ struct kube *kube_new(uv_loop_t *loop, const struct kube_access *access, struct 
 
 static void kube_freed(uv_handle_t *handle)
 {
-	struct kube *kube = handle->data;
-
-	free(kube->node_user);
-	free(kube);
+	free(handle->data);
 }
 
 void kube_free(struct kube *kube)
@@ -569,5 +566,6 @@ void kube_free(struct kube *kube)
 	kube_token_fini(&kube->token);
 	kube_wire_fini(kube);
 	free(kube->denied);
+	free(kube->node_user);
 	uv_close((uv_handle_t *)&kube->timer, kube_freed);
 }

@@ -13,7 +13,6 @@
 #include "common/base/log.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/plan/claim_names.h"
-#include "statd/plan/claim_fence.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/inspection.h"
@@ -231,7 +230,7 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		if (!is_attached(g, row) &&
 			(row_has_tables_in_pod(row) || strlist_has(&g->s->uncompared, key)))
 			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_TABLES);
-		if (!is_attached(g, row) && fence_is_outdated(row))
+		if (!is_attached(g, row) && row_is_behind(g->s, row))
 			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
 		if (row->is_inspection_due.v)
 			inspection_resume(g->s, key);

@@ -201,11 +201,12 @@ void link_describe(struct goal *g, struct allocation *a)
 
 bool link_is_behind(struct statd *s, const struct alloc_row *row)
 {
-	const struct link_facts facts = link_facts_of(s, row);
+	struct link_facts facts = link_facts_of(s, row);
 	struct device_config config;
 	struct err err;
 	bool differs;
 
+	facts.lacks_answers = facts.lacks_sysctls = false;
 	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
 		return true;
 	if (!can_follow(s, row))
@@ -219,7 +220,10 @@ bool link_is_behind(struct statd *s, const struct alloc_row *row)
 
 bool row_is_behind(struct statd *s, const struct alloc_row *row)
 {
-	return (row->state.v == STATE_ATTACHED && fence_is_outdated(row)) ||
+	const struct link_facts facts = link_facts_of(s, row);
+
+	return facts.lacks_answers || facts.lacks_sysctls ||
+	       (row->state.v == STATE_ATTACHED && fence_is_outdated(row)) ||
 	       link_is_behind(s, row);
 }
 

@@ -22,7 +22,7 @@ struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *r
 
 /* Whether the row's description has changed, or its pod lacks a part of it. */
 bool row_is_behind(struct statd *s, const struct alloc_row *row);
-/* The same without the fence, which a pod of an earlier release lacks. */
+/* The same without the fence and the sysctls, which can follow an attach. */
 bool link_is_behind(struct statd *s, const struct alloc_row *row);
 /* Whether its routes may cover the cluster's Services. If so, statd watches their subnets. */
 bool row_needs_services(struct statd *s, const struct alloc_row *row);

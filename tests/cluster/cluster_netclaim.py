@@ -36,6 +36,8 @@ def install(cluster):
     if getattr(cluster, "netclaim_installed", False):
         return
     cluster.apply(*sorted((ROOT / "k8s/crds").glob("*.yaml")), ROOT / "k8s/rbac.yaml", ROOT / "k8s/admission.yaml")
+    if cluster.minor < 36:
+        cluster.apply(ROOT / "k8s/all-pods.yaml")
     cluster.netclaim_installed = True
 
 

@@ -119,7 +119,9 @@ def test_pulled_cable_names_the_parent_once(site, world, rundir):
     assert failure.startswith(sentence)
     assert node.conditions()["NetworksHealthy"] == ("False", "NoCarrier", failure)
     argv = [BUILD / "statctl", f"--runtime-dir={node.runtime_dir}", "status"]
-    shown = subprocess.check_output(argv, text=True)  # pods of other parents can start
+    done = subprocess.run(argv, capture_output=True, text=True, check=False)
+    assert done.returncode == 4  # and not 3: pods of other parents can start
+    shown = done.stdout
     assert f"Failing networks\n  {sentence}" in shown and shown.count(sentence) == 1
     assert site.failing() == [(*pod, UPLINK, "no-carrier") for pod in PODS.items()]
     assert site.conditions("a")["NetworkHealthy"] == ("False", "NoCarrier")

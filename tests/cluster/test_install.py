@@ -38,8 +38,8 @@ def by_name(objects):
 
 def rendered(*options, chart=K8S):
     """The chart's objects, without the permission of `helm test`, which the plain manifests lack and test_wait_applied.py tests.
-    The version is that of the oldest server, which helm does not ask here."""
-    objects = by_name(objects_in(run("helm", "template", "netclaim", chart, "--namespace", NAMESPACE, "--kube-version", "1.34.0",
+    Helm does not ask a server for its version here."""
+    objects = by_name(objects_in(run("helm", "template", "netclaim", chart, "--namespace", NAMESPACE, "--kube-version", "1.36.0",
                                      "--include-crds", "--skip-tests", *options)))
     del objects["Role", "netclaim-test"], objects["RoleBinding", "netclaim-test"]
     return objects

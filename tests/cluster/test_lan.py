@@ -3,6 +3,7 @@
 
 import pytest
 
+import mprpc
 from cluster_netclaim import ClusterNetclaim
 from dhcpd import Dhcpd
 from operator_netclaim import CONFIGS, OperatorNetclaim
@@ -61,8 +62,9 @@ def test_pods_on_the_lan(operator, cluster, procs, rundir, world):
     assert f"{HOST[0]}/24 is skipped" in str(node.wait_event("AddressSkipped"))
 
     node.template("fixed", "lan", {"interface": {"addresses": ["192.0.2.3/24"]}})
-    node.hook.call("claim.prepare", node.ref(node.pod_with_claim("fixed", "fixed")), timeout=60)
-    assert "of this node has it, too" in str(node.wait_event("AddressConflict"))
+    with pytest.raises(mprpc.Error, match="belongs to address pool lan"):
+        node.hook.call("claim.prepare", node.ref(node.pod_with_claim("fixed", "fixed")), timeout=60)
+    assert "belongs to address pool lan" in str(node.wait_event("PrepareFailed"))
 
     world.node.ip(f"link delete {UPLINK}")
     assert f"its parent {UPLINK} does not exist" in str(node.wait_event("DeviceLost"))

@@ -110,6 +110,8 @@ def test_all_agree(cluster, apply_policy, procs, rundir, seed, count):
             seen["invalid"] += 1
             continue
         assert verdict["accepted"] == (not refusal), about
+        if refusal and "have the administrator allow it" in refusal:  # no policy has the defaults
+            continue
         assert bool(refusal_of_server(cluster, claim)) == bool(refusal), about
         if refusal:
             assert verdict["mistakes"][0]["message"].partition(": ")[2] in refusal, about

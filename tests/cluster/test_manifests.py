@@ -375,7 +375,8 @@ def test_every_right_is_used(cluster, procs, rundir):
     used = {(call.resource + (f"/{call.subresource}" if call.subresource else ""), call.verb)
             for call in cluster.calls(ACCOUNT, since) if not call.resource.startswith("/")}
     # the verbs of other rights than calls have a colon
-    assert used == {(resource, verb) for _, resource, verb, _ in rights_of_manifest() if ":" not in verb}
+    rights = {(resource, verb.removeprefix("impersonate-on:associated-node:")) for _, resource, verb, _ in rights_of_manifest()}
+    assert used == {(resource, verb) for resource, verb in rights if ":" not in verb}
 
 
 # --- slices

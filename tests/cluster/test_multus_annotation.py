@@ -112,16 +112,14 @@ def test_later_entry_has_the_default_route(pods):
         )
     ]
     pods.install(LAN, *networks)
-    a, b = (
-        {"name": name, "interface": name, "ips": [f"10.6.{n}.2/24"]}
-        for n, name in enumerate("ab", 1)
-    )
-    for entries, first in [
-        ([a, b], "b"),
-        ([b, a], "a"),
-        ([a | {"default-route": ["10.6.1.1"]}, b], "a"),
+    a, b = ({"name": name, "interface": name} for name in "ab")
+    for host, entries, first in [
+        (2, [a, b], "b"),
+        (3, [b, a], "a"),
+        (4, [a | {"default-route": ["10.6.1.1"]}, b], "a"),
     ]:
-        sandbox = pods.run(entries)
+        ips = {"a": [f"10.6.1.{host}/24"], "b": [f"10.6.2.{host}/24"]}
+        sandbox = pods.run([entry | {"ips": ips[entry["name"]]} for entry in entries])
         assert way_to(sandbox, "203.0.113.1")[0] == first, entries
 
     # A link that was down has lost its routes, and they come back in any order.

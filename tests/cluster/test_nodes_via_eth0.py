@@ -35,9 +35,9 @@ def keep_nodes(played, value=True):
     played.operator.patch(f"{CONFIGS}/all", {"spec": {"spec": {"nodesViaEth0": value}}})
 
 
-def passed(played, node):
+def passed(played, node, annotation="netclaim-service-addresses"):
     metadata = (played.cluster.get(f"{NODES}/{node}") or {}).get("metadata", {})
-    return metadata.get("annotations", {}).get("netclaim-service-addresses")
+    return metadata.get("annotations", {}).get(annotation)
 
 
 @pytest.mark.needs_root
@@ -63,14 +63,12 @@ def test_source_that_other_nodes_see(real_node, played, world, more):
         targets = [(other, to) for to in SECOND_NODE] + [(host, to) for to in HOST]
         return [source_seen(pod, server, to) for server, to in targets]
 
-    assert seen() == of_net1 + of_net1
-    keep_nodes(played)
     played.wait(lambda: seen() == [*of_net1, of_eth0[0], of_net1[1]])
 
     played.join("second")
     set_addresses(played, "second", *SECOND_NODE)
     set_addresses(played, real_node.node, *NODE)
-    played.wait(lambda: NODE[1] in passed(played, real_node.node))
+    played.wait(lambda: NODE[1] in passed(played, real_node.node, "netclaim-node-addresses"))
     played.wait(lambda: seen() == [*of_eth0, of_eth0[0], of_net1[1]])
     for family, own in enumerate(of_net1):
         assert source_seen(pod, other, SECOND_NODE[family], own) == own
@@ -82,7 +80,7 @@ def test_source_that_other_nodes_see(real_node, played, world, more):
 
     played.delete("second")
     played.wait(lambda: seen() == [*of_net1, of_eth0[0], of_net1[1]])
-    keep_nodes(played, None)
+    keep_nodes(played, False)
     played.wait(lambda: seen() == of_net1 + of_net1)
 
 

@@ -10,7 +10,7 @@ import pytest
 
 import netclaim as nc
 import mprpc
-from cluster_netclaim import BOTH, CONFIGS, DUMMY, POOLS, RESOURCE, ClusterNetclaim
+from cluster_netclaim import ACCOUNT, BOTH, CONFIGS, DUMMY, POOLS, RESOURCE, ClusterNetclaim
 from procs import BUILD, wait_for
 from world import NamedPod
 
@@ -155,6 +155,7 @@ def test_node_that_has_not_registered_is_waited_for(cluster, procs, rundir):
     statd.wait_log(f"no Node named {name}", 30)
     assert name in netclaim.wait_missing("a Node named")
     cluster.make_node(name)
+    netclaim.token_file.write_text(cluster.driver_token(*ACCOUNT, name))
     netclaim.create_config(DUMMY)
     statd.wait_log("restored what was prepared", 60)
 

@@ -226,7 +226,8 @@ def test_pod_is_as_with_the_plugins(rundir, world, procs, case):
             expected["ways"][f"{OUTSIDE[0]} from 10.8.0.7"] = ("net1", PEER[0])
         if case == "dhcp-121":  # and the router of the lease's first route
             expected["ways"][f"{OUTSIDE[0]} from 10.8.0.77"] = ("net1", "10.8.0.9")
-        if {":" in address for address, *_ in expected["addresses"]} == {False}:
+        is_ipv4 = {":" in address for address, *_ in expected["addresses"]} == {False}
+        if is_ipv4 and "sbr" not in case:
             expected["accept_ra"] = "0"
         assert found == expected
         if expected["addresses"] and case != "ipvlan-l3":  # that one needs a route on the peer
