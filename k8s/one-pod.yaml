@@ -41,7 +41,7 @@ spec:
     - name: isOurs
       expression: >-
         object.?status.?allocation.?devices.?results.orValue([]).exists(r,
-          r.driver in variables.drivers && !r.?adminAccess.orValue(false))
+        r.driver in variables.drivers && !r.?adminAccess.orValue(false))
     - name: before
       expression: >-
         oldObject.?status.?reservedFor.orValue([])
