@@ -675,7 +675,7 @@ applies. If there is no such entry, the entry without _namespaces_ applies. If t
 refused. The commands of *netclaim-run*(1) have the namespace _netclaim-run_. _docs/limits.md_ has examples.
 
 By default a claim cannot do the following, and neither can the pod's annotation of Multus. The list in brackets allows it, and so
-does the empty entry _{}_. A command is not restricted in this way.
+does the empty entry _{}_. This list does not apply to a command, but the rules under *Address conflicts* do.
 
 - Change _vlan_ or _vf.vlanProto_ in a network, or if its pool, class or device has a VLAN (_vlans_ or _parameters_).
 - Change another field of _vf_ that its pool or class has (_parameters_).
@@ -1014,7 +1014,7 @@ An address that a claim or the pod's annotation chooses is refused in more cases
 
 - The node has it on any link, or uses it as a next hop.
 - It is a gateway of any network in the same address space.
-- It is in the range of another network, or reserved for another StatefulSet.
+- It is reserved for another StatefulSet, or, unless the claim is a command's, in the range of another network.
 - The operator lists it as the address of a Node or Service.
 
 The limits can grant an address, by an entry of _subnets_ with only that address or by the empty entry _{}_. The pod then starts,

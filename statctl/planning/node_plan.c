@@ -469,8 +469,7 @@ static char *describe_taken_address(const struct node_planning *n, const struct 
 		const struct rec_ip *address = option->address;
 		cleanup_free char *why = NULL;
 
-		if (str_equal(row->claim_namespace, RUN_NAMESPACE) || row->multus ||
-			!row_claim_sets(row, "interface.addresses") ||
+		if (row->multus || !row_claim_sets(row, "interface.addresses") ||
 			config_was_given(row->config, address) ||
 			!row_must_have_free_address(
 				&n->planners.config->spec, row, &address->prefix))

@@ -2,6 +2,7 @@
 #include "statd/plan/address_holders.h"
 
 #include "common/record/json_member.h"
+#include "common/wire/api_front.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/pool_subnets.h"
 #include "statd/plan/claim_follow.h"
@@ -89,6 +90,7 @@ char *address_configured_holder(const struct node_config *config, const struct a
 			return xasprintf(
 				"%s reserves it for a StatefulSet", address_pool_title(pool).s);
 		if (pool != source.pool && pool != source.of_network &&
+			!str_equal(row->claim_namespace, RUN_NAMESPACE) &&
 			is_in_ranges(config, pool, ip))
 			return xasprintf("it belongs to %s", address_pool_title(pool).s);
 	}

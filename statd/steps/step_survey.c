@@ -152,8 +152,7 @@ static int check_static(struct goal *g, struct allocation *a, size_t i,
 	const char *link = strmap_get(&survey->holders, address->text);
 	const struct alloc_row *rival = row_find_rival(g->s, row, address->text);
 	const bool must_be_free = address_must_be_free(g, a, i);
-	const bool is_of_tenant = must_be_free && !row_is_of_command(g->s, row) &&
-				  row_claim_sets(row, "interface.addresses");
+	const bool is_of_claim = must_be_free && row_claim_sets(row, "interface.addresses");
 	const bool is_of_same_pod = rival && str_equal(rival->pod_uid, row->pod_uid);
 	cleanup_free char *why = NULL;
 
@@ -165,9 +164,9 @@ static int check_static(struct goal *g, struct allocation *a, size_t i,
 		why = xasprintf("the node has it on %s", link);
 	else if (ip_set_has(&g->s->address_turns.taken.next_hops, ip_of(&address->prefix)))
 		why = xstrdup("the node uses it as a next hop");
-	else if (is_of_tenant)
+	else if (is_of_claim)
 		why = address_configured_holder(&g->s->config, row, address);
-	if (why && is_of_tenant)
+	if (why && is_of_claim)
 		return address_refuse(g, a, i, why, err);
 	if (rival && !why)
 		why = xasprintf("device %s of this node has it, too", rival->device_name);
@@ -306,7 +305,7 @@ static void on_surveyed(struct goal *g, struct allocation *a, const struct err *
 bool row_needs_mac_survey(const struct statd *s, const struct alloc_row *row)
 {
 	return manager_type_parse(row->manager)->kinds != KIND_LINK &&
-	       !row_is_of_command(s, row) && row_must_have_free_mac(&s->config.spec, row);
+	       row_must_have_free_mac(&s->config.spec, row);
 }
 
 void step_survey(struct goal *g, struct allocation *a)

@@ -537,13 +537,11 @@ def test_a_service_passes_its_namespace_if_statd_dies_during_run_end(host):
 def test_a_service_ends_although_statd_stays_away(host):
     with NamedPod() as netns:
         process, _ = hold(host, "web", netns)
-        uid = host.rows()[0]["PodUID"]
         host.statd.kill()
         process.terminate()
         assert process.wait(60) == 0
         host.statd = host.start_statd()
-        host.wait_working()
-        mprpc.connect(host.runtime_dir / "front.sock").call("run.end", {"uid": uid})
+        wait_for(lambda: not host.rows(), 10, host.rows)
     host.wait_clean()
 
 

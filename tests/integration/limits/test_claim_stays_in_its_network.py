@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Without limits that allow it, a claim does not undo what the administrator has written."""
 
+import json
+import subprocess
+
 import pytest
 
 import mprpc
@@ -8,6 +11,7 @@ import netclaim as nc
 from adapter_node import PEER as IN_VLAN
 from lan_node import NETWORK, LanNode, addresses_of, annotate, pod_named
 from node_builder import Use
+from procs import BUILD
 from world import HOST, LAN, NODE, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -74,6 +78,27 @@ def test_annotation_gets_only_what_is_free(node):
     with annotate(pod_named(node, "honest"), ips=[FREE], mac=FREE_MAC) as use:
         assert use.pod.links()["net1"]["address"] == FREE_MAC
         assert source_seen(world.host, use.pod, FREE)
+
+
+def test_command_gets_only_what_is_free(node, rundir):
+    def run(interface):
+        config = {"opaque": {"driver": nc.DRIVER, "parameters": {"interface": interface}}}
+        request = {"name": "nic", "exactly": {"deviceClassName": "lan"}}
+        claim = {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceClaim"}
+        claim |= {"metadata": {"name": "c"}}
+        claim |= {"spec": {"devices": {"requests": [request], "config": [config]}}}
+        (rundir / "claim.json").write_text(json.dumps(claim))
+        argv = [BUILD / "netclaim-run", "--runtime-dir", node.runtime_dir]
+        argv += ["--statd-user", nc.STATD_USER, "--claim", rundir / "claim.json", "--", "true"]
+        return subprocess.run(world.node.inside(*argv), capture_output=True, text=True, check=False)
+
+    world = node.world
+    node.start_networks(NETWORK | {"gateway": "192.0.2.254"}, statd=("--standalone",))
+    assert reaches(world.node, ROUTER[0])
+    assert "it is a gateway of network lan" in run({"addresses": ["192.0.2.254/24"]}).stderr
+    of_router = world.peer.links()[LAN]["address"]
+    assert "the node knows it as that of the host" in run({"hardwareAddr": of_router}).stderr
+    assert run({"addresses": [f"{FREE}/24"], "hardwareAddr": FREE_MAC}).returncode == 0
 
 
 @pytest.mark.parametrize("limit", [{}, {"subnets": [f"{HOST[0]}/32"]}], ids=["all", "one address"])
