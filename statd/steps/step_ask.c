@@ -67,6 +67,15 @@ static bool asks_only_for_static(const struct goal *g, const struct allocation *
 	return true;
 }
 
+/* The kubelet tries until it succeeds, so one late answer must not count as the host's end. */
+void address_choose_pace(const struct goal *g, struct allocation *a)
+{
+	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
+		if (is_asked(a, i) &&
+			taken_is_awaited(&g->s->address_turns.taken, address_at(g, a, i)))
+			a->search.pace = PACE_DOUBT;
+}
+
 /* --- from the prepare to the attach ------------------------------------------------------- */
 
 /* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these.
@@ -115,11 +124,13 @@ void address_probe_resume(struct goal *g, struct allocation *a)
 	a->search =
 		(struct address_search){.since_ms = now_ms(), .asked = (uint32_t)probe.asked.v};
 	a->due |= DUE(STEP_ASK);
+	address_choose_pace(g, a);
 	if (probe.since_ms.set && listened_ms >= 0 && listened_ms <= MAX_SILENCE_MS) {
 		a->wait_ms = now_ms() - (uint64_t)listened_ms;
-		a->search.round = (uint64_t)listened_ms < rounds_ms[PACE_USUAL][N_ROUNDS - 1]
-					  ? ROUNDS_OF_PREPARE
-					  : N_ROUNDS - 1;
+		a->search.round =
+			(uint64_t)listened_ms < rounds_ms[a->search.pace][N_ROUNDS - 1]
+				? ROUNDS_OF_PREPARE
+				: N_ROUNDS - 1;
 		a->due |= DUE(STEP_LISTEN);
 	}
 	probe.since_ms = (struct rec_int){0};

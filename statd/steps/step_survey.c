@@ -256,12 +256,10 @@ static void choose_questions(
 		is_far = !is_near || (pool && pool->address_space);
 		if (is_far && config_driver(row->config)) /* it has no link that could ask */
 			continue;
-		/* the kubelet tries until it succeeds, so one late answer must not count as the host's end */
-		if (taken_is_awaited(&g->s->address_turns.taken, address_at(g, a, i)))
-			a->search.pace = PACE_DOUBT;
 		a->search.asked |= 1u << i;
 		has_far |= is_far;
 	}
+	address_choose_pace(g, a);
 	if (has_far && pool && pool->dhcp) /* the visit for the lease asks for them, too */
 		return;
 	a->due |= has_far ? DUE(STEP_VISIT) | DUE(STEP_ASK_ALONE)

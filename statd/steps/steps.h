@@ -118,6 +118,8 @@ bool row_needs_mac_survey(const struct statd *s, const struct alloc_row *row);
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
+/* Gives hosts more time for an address that one of them has answered for in an earlier try. */
+void address_choose_pace(const struct goal *g, struct allocation *a);
 /* Makes the rounds due that the prepare has left to the attach. */
 void address_probe_resume(struct goal *g, struct allocation *a);
 
