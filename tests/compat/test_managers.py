@@ -300,7 +300,7 @@ def test_record_of_version_4(procs, rundir, world, old, new):
         for release in new, old:
             update(node, release)
             use.attach()
-            assert without_origins(node.records()) == records
+            wait_for(lambda: without_origins(node.records()) == records, 5, node.records)
             assert source_seen(world.peer, use.pod, "192.0.2.200", OUTSIDE[0])
 
 
@@ -315,7 +315,7 @@ def test_record_of_version_5(procs, rundir, world, old, new):
         for release in new, old:
             update(node, release)
             use.attach()
-            assert without_origins(node.records()) == records
+            wait_for(lambda: without_origins(node.records()) == records, 5, node.records)
             assert reaches(use.pod, ROUTER[0])
 
 

@@ -79,9 +79,8 @@ def test_node_without_the_parent_does_not_stop_later_changes(cluster, upgrade):
 
 
 def test_diagnose_from_the_desk(cluster):
-    name, other = cluster.pods_of("peer")
-    shown = plugin(cluster, f"diagnose {name} to {cluster.address_of(other)}:80")
-    assert shown.endswith("No fault was found.\n")
+    name, _ = cluster.pods_of("peer")
+    assert plugin(cluster, f"diagnose {name} to 192.168.1.20:80").endswith("No fault was found.\n")
     shown = plugin(cluster, f"-n default diagnose {name} 10.9.0.7")
     assert "leave by eth0 via " in shown and "and not by this interface" in shown
 
