@@ -67,15 +67,6 @@ static bool asks_only_for_static(const struct goal *g, const struct allocation *
 	return true;
 }
 
-/* The kubelet tries until it succeeds, so one late answer must not count as the host's end. */
-void address_choose_pace(const struct goal *g, struct allocation *a)
-{
-	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
-		if (is_asked(a, i) &&
-			taken_is_awaited(&g->s->address_turns.taken, address_at(g, a, i)))
-			a->search.pace = PACE_DOUBT;
-}
-
 /* --- from the prepare to the attach ------------------------------------------------------- */
 
 /* A plugin must be asked again, and a pod waits for its ordinal's address: only a prepare can do these.

@@ -229,6 +229,15 @@ static bool is_asked_for(const struct statd *s, const struct alloc_row *row, boo
 	return is_wanted.set ? is_wanted.v : is_near || link_is_wired(row);
 }
 
+/* The kubelet tries until it succeeds, so one late answer must not count as the host's end. */
+void address_choose_pace(const struct goal *g, struct allocation *a)
+{
+	for (size_t i = 0; i < count_addresses(g, a); i++)
+		if (a->search.asked >> i & 1 &&
+			taken_is_awaited(&g->s->address_turns.taken, address_at(g, a, i)))
+			a->search.pace = PACE_DOUBT;
+}
+
 static void choose_questions(
 	struct goal *g, struct allocation *a, const struct device_survey_result *survey)
 {

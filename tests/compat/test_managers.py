@@ -280,7 +280,7 @@ def test_pods_lose_no_packet_and_then_follow_their_network(procs, rundir, world,
 
 
 def without_origins(records):
-    """Later releases add each address's origin, direct peers and the fence, which earlier ones ignore."""
+    """Later releases add origins, direct peers and the fence, which earlier ones ignore."""
     for record in records.values():
         for device in record["devices"]:
             device["Config"]["learnt"].pop("addresses", None)
