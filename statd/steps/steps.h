@@ -113,13 +113,13 @@ bool address_must_be_free(const struct goal *g, const struct allocation *a, size
 /* Fills err, and returns -1. */
 int address_refuse(const struct goal *g, const struct allocation *a, size_t i, const char *why,
 	struct err *err);
+/* Gives hosts more time for an address that one of them has answered for in an earlier try. */
+void address_choose_pace(const struct goal *g, struct allocation *a);
 /* Whether the node is asked if it knows the row's MAC address as another's. */
 bool row_needs_mac_survey(const struct statd *s, const struct alloc_row *row);
 
 /* step_ask.c: addresses that other hosts have */
 step_fn step_ask, step_ask_alone, step_listen;
-/* Gives hosts more time for an address that one of them has answered for in an earlier try. */
-void address_choose_pace(const struct goal *g, struct allocation *a);
 /* Makes the rounds due that the prepare has left to the attach. */
 void address_probe_resume(struct goal *g, struct allocation *a);
 
