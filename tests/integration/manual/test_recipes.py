@@ -14,6 +14,7 @@ import nsfd
 from datagrams import answer_source, udp_socket
 from lan_node import LanNode, addresses_of, way
 from procs import ROOT, wait_for
+from thread_router import advertise_thread
 from world import HOST, LAN, OUTSIDE, ROUTER, SERVICE, SERVICES, UPLINK, configure, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -104,17 +105,6 @@ def test_running_pod_gets_discovery_beside_its_routes(node, world, fields, has_r
         use.attach()
         assert way(use.pod, SSDP) == way(use.pod, BROADCAST) == "eth0"
         assert source_seen(use.pod, world.peer, OUTSIDE[0]) == sources[0]
-
-
-def advertise_thread(border_router):
-    """A prefix for the LAN (RFC 4861, 4.6.2), a route (RFC 4191, 2.3), and no default route."""
-    lan, thread = (socket.inet_pton(socket.AF_INET6, text) for text in ("fd11:1::", "fd11:22::"))
-    message = struct.pack("!B15x", 134)
-    message += struct.pack("!BBBBII4x16s", 3, 4, 64, 0xC0, 1800, 1800, lan)
-    message += struct.pack("!BBBxI16s", 24, 3, 64, 1800, thread)
-    with border_router.entered(), socket.socket(socket.AF_INET6, socket.SOCK_RAW, 58) as sender:
-        sender.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
-        sender.sendto(message, ("ff02::1", 0, 0, socket.if_nametoindex(UPLINK)))
 
 
 def check_thread(pod, border_router):

@@ -5,8 +5,6 @@ A sandbox inherits the sysctls of its node, which forwards. The pods of flannel 
 """
 
 import select
-import socket
-import struct
 
 import pytest
 
@@ -15,6 +13,7 @@ from lan_node import NETWORK, LanNode, addresses_of
 from node_builder import Use
 from nsfd import Netns
 from procs import wait_for
+from thread_router import advertise_thread
 from world import HOST, UPLINK, WIRE, World, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
@@ -92,17 +91,6 @@ def test_server_on_the_loopback_is_not_open_to_the_lan(procs, rundir, world):
         configure(host, "address delete 127.0.0.1/8 dev lo", f"route add 127.0.0.1 via {address}")
         assert not arrives(host, use.pod, "127.0.0.1")
         assert use.pod.sysctl("ipv4/conf/eth0/route_localnet") == "1", "a mesh needs it"
-
-
-def advertise_thread(border_router):
-    """A prefix for the LAN, and a route to the Thread network."""
-    lan, thread = (socket.inet_pton(socket.AF_INET6, text) for text in ("fd11:1::", "fd11:22::"))
-    message = struct.pack("!B15x", 134)
-    message += struct.pack("!BBBBII4x16s", 3, 4, 64, 0xC0, 1800, 1800, lan)
-    message += struct.pack("!BBBxI16s", 24, 3, 64, 1800, thread)
-    with border_router.entered(), socket.socket(socket.AF_INET6, socket.SOCK_RAW, 58) as sender:
-        sender.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_MULTICAST_HOPS, 255)
-        sender.sendto(message, ("ff02::1", 0, 0, socket.if_nametoindex(UPLINK)))
 
 
 def test_pod_on_k3s_takes_advertisements(k3s):
