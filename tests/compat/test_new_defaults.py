@@ -3,13 +3,12 @@
 
 import json
 import re
-import shutil
 
 import pytest
 import yaml
 
 import releases
-from lan_node import NETWORK, LanNode, addresses_of
+from lan_node import NETWORK, LanNode, addresses_of, reboot
 from node_builder import Use
 from planning_node import PlanningNode
 from procs import BUILD, wait_for
@@ -37,18 +36,6 @@ def update(node, uses):
     node.restart("statd", "netnsd", "dmgr-macvlan")
     for use in uses:
         use.attach()  # as nrihookd does
-
-
-def reboot(node, uses):
-    node.wait_status_written()
-    for name in node.daemons:
-        node.kill(name)
-    shutil.rmtree(node.state_dir)
-    for use in uses:
-        use.pod.ip("link delete net1")
-        use.pod = None
-        use.sandbox["sandboxID"] += "-2"
-    node.restart(*node.daemons)
 
 
 @pytest.fixture
@@ -90,7 +77,7 @@ def test_update_with_the_values_of_the_plan(old_node, world):
         update(node, uses.values())
         assert not traffic.finish()
     assert not node.planned(kept, DNS)["lan"]["newDefaults"]
-    reboot(node, uses.values())
+    reboot(node, *uses.values())
     for use in uses.values():
         assert source_seen(world.host, use.__enter__().pod, use.addresses[0])
 

@@ -81,15 +81,21 @@ def kinds(node):
     return [problem["kind"] for row in node.rows() for problem in row.get("Problems", ())]
 
 
-def power_off(node, use):
-    """Only the claim's status is left, and the pod will get a new sandbox."""
+def power_off(node, *uses):
+    """Only the claims' status is left, and the pods will get new sandboxes."""
     node.wait_status_written()
     for name in node.daemons:
         node.kill(name)
     shutil.rmtree(node.state_dir)
-    use.pod.ip("link delete net1")
-    use.pod = None
-    use.sandbox["sandboxID"] += "-2"
+    for use in uses:
+        use.pod.ip("link delete net1")
+        use.pod = None
+        use.sandbox["sandboxID"] += "-2"
+
+
+def reboot(node, *uses):
+    power_off(node, *uses)
+    node.restart(*node.daemons)
 
 
 def slow_down(node, process, seconds):

@@ -25,14 +25,14 @@ NUMBER = struct.Struct("H")  # of a flow: all that a datagram says
 class Traffic(contextlib.ExitStack):
     """A flow is one pod in one family: 0 is IPv4, and 1 IPv6. Nothing is sent back."""
 
-    def __init__(self, router, families=(0,), pause=0.2):
-        """pause: the seconds between two datagrams of a flow."""
+    def __init__(self, router, families=(0,), pause=0.2, to=OUTSIDE):
+        """pause: the seconds between two datagrams of a flow. to: the client's addresses."""
         super().__init__()
         self._pause, self._servers, self._flows = pause, {}, []
         self._missing, self._turns = collections.Counter(), 0
         self.missing = 0  # after the last turn; some of these datagrams may still arrive
         for family in families:
-            server = self.enter_context(udp_socket(router, family, OUTSIDE[family]))
+            server = self.enter_context(udp_socket(router, family, to[family]))
             server.setsockopt(socket.SOL_SOCKET, SO_RCVBUFFORCE, 16 << 20)
             server.setblocking(False)
             self._servers[family] = server
