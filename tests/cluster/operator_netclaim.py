@@ -10,6 +10,8 @@
 import contextlib
 import http.client
 import json
+import re
+from concurrent.futures import ThreadPoolExecutor
 
 import yaml
 
@@ -44,6 +46,23 @@ def spec_of(name, **more):
 
 def condition_of(status, kind):
     return next((found for found in status.get("conditions", ()) if found["type"] == kind), None)
+
+
+def add_nodes(operator, count):
+    with ThreadPoolExecutor(4) as pool:
+        list(pool.map(operator.make_node, (f"worker-{i:05}" for i in range(count))))
+
+
+def vlans(count):
+    return [
+        {
+            "name": f"n{i}",
+            "vlan": i,
+            "subnet": f"10.{i}.0.0/16",
+            "range": f"10.{i}.1.0-10.{i}.254.0",
+        }
+        for i in range(1, count + 1)
+    ]
 
 
 class OperatorNetclaim:
@@ -110,6 +129,12 @@ class OperatorNetclaim:
         for page in head.get("pages", ()):
             holdings |= maps[f"netclaim-addresses-{page}"]["nodes"]
         return {name: holding for name, holding in (holdings | head["nodes"]).items() if holding}
+
+    def parts(self):
+        """The first and last address of each range in each NodeConfig."""
+        spans = r'"range(?:Start|End)?": "([^"]*)"'
+        items = self.cluster.items(NODES)
+        return {one["metadata"]["name"]: re.findall(spans, json.dumps(one["spec"])) for one in items}
 
     def owners(self):
         return {found["metadata"]["name"]: found["spec"]["pools"][0]["name"] for found in self.cluster.items(NODES)}

@@ -2,36 +2,18 @@
 """Bursts of pods in a small range, what a pod makes a node write, and a ledger with pages."""
 
 import json
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 import releases
 from cluster_netclaim import ACCOUNT, RESOURCE
-from operator_netclaim import NODES
+from operator_netclaim import NODES, add_nodes, vlans
 from procs import BUILD, wait_for
 from real_node import refusals, start
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-192.168.1.250"}
 LIMIT = "example.com/lan"
-
-
-def add_nodes(operator, count):
-    with ThreadPoolExecutor(4) as pool:
-        list(pool.map(operator.make_node, (f"worker-{i:05}" for i in range(count))))
-
-
-def vlans(count):
-    return [
-        {
-            "name": f"n{i}",
-            "vlan": i,
-            "subnet": f"10.{i}.0.0/16",
-            "range": f"10.{i}.1.0-10.{i}.254.0",
-        }
-        for i in range(1, count + 1)
-    ]
 
 
 def specs(operator):

@@ -53,15 +53,6 @@ def update(node, release):
     node.restart(*(name for name in node.daemons if name != "draplugind"))
 
 
-@pytest.fixture
-def queue_node(procs, rundir, world):
-    add_veth(world)
-    adapter = queue_adapter.QueueAdapter(rundir, NIC, QUEUES)
-    yield QueueNode(procs, rundir, world, adapter)
-    procs.finish()  # they cannot end without the simulation
-    adapter.trap.close()
-
-
 @from_release("0.3.0")
 def test_rss_table_and_steering_rules(queue_node, old, new):
     """Only the release's record has the table of before."""

@@ -7,53 +7,24 @@ import shutil
 import pytest
 
 import interfaces
-import pod_links
 from nri_wire import CREATE, REMOVE, RUN, STOP
 from procs import wait_for
 from releases import since
-from updated_node import TABLES, VF, Pod, UpdatedNode
+from updated_node import FROM_POOL, SHARE, TABLES, VF, Pod, make_pods
 
 pytestmark = pytest.mark.needs_root
 
-SHARE = {"share": "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa", "capacity": {"rxQueues": "1"}}
 RECORDED_TIMES = (
     ".ReadySince",
     ".AttachedSince",
     ".StateSince",
     ".LeftSince",
 )  # a status does not have them
-FROM_POOL = {"podIfName": "net1", "interface": {"addressPool": "lan"}}
 
 
 @pytest.fixture
-def node(procs, rundir, world, old, pytestconfig):
-    made = UpdatedNode(procs, rundir, world, old, "ifb" if pytestconfig.why_no_dummy else "dummy")
-    yield made
-    made.client.close()
-
-
-def is_up(name):
-    return [(f"link show {name}", [{"flags": ["UP"]}])]
-
-
-def make_pods(node):
-    """Pods that run at the update, with each kind of device that the release has, and a pod that
-    is only prepared."""
-    sysctl = {"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}}
-    function, expected = {}, []
-    if node.has_address_pools:  # the release that has these also has the options of links
-        function, expected = pod_links.together(["mtu", "routes", "rules", "neighbors"])
-    running = [
-        Pod(node, "dummy0", sysctl, is_up("net1")),
-        Pod(node, "0000-01-10-0", function | {"podIfName": "net1"}, expected + is_up("net1")),
-        Pod(node, "0000-01-10-2", {}),
-    ]
-    if node.has_address_pools:
-        address = [("addr show net1", [{"addr_info": [{"local": "10.30.0.1"}]}])]
-        running.append(Pod(node, "dummy2", FROM_POOL, address))
-    if node.has_queues:
-        running.append(Pod(node, "nic0", {}, **SHARE))
-    return running, Pod(node, "dummy1", {"podIfName": "net2"}, is_up("net2"))
+def node(updated_node):
+    return updated_node
 
 
 def check_nothing_is_handed_out_twice(node, running):

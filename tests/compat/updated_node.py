@@ -22,6 +22,8 @@ from world import POD_LINKS, NamedPod, configure
 PF, VF, VFIO, FREE_VF = "0000:01:00.0", "0000:01:10.0", "0000:01:10.2", "0000:01:10.4"
 TABLES = ("status", "devices", "allocations", "pools", "statedb")  # commands of statctl
 FIRST_ID = int(STATD_USER.partition(":")[0])  # of the user netclaim
+SHARE = {"share": "aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa", "capacity": {"rxQueues": "1"}}
+FROM_POOL = {"podIfName": "net1", "interface": {"addressPool": "lan"}}
 
 
 class Pod:
@@ -48,6 +50,30 @@ class Pod:
 
     def check(self):
         pod_links.check(self.ip, self.expected)
+
+
+def is_up(name):
+    return [(f"link show {name}", [{"flags": ["UP"]}])]
+
+
+def make_pods(node):
+    """Pods that run at the update, with each kind of device that the release has, and a pod that
+    is only prepared."""
+    sysctl = {"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}}
+    function, expected = {}, []
+    if node.has_address_pools:  # the release that has these also has the options of links
+        function, expected = pod_links.together(["mtu", "routes", "rules", "neighbors"])
+    running = [
+        Pod(node, "dummy0", sysctl, is_up("net1")),
+        Pod(node, "0000-01-10-0", function | {"podIfName": "net1"}, expected + is_up("net1")),
+        Pod(node, "0000-01-10-2", {}),
+    ]
+    if node.has_address_pools:
+        address = [("addr show net1", [{"addr_info": [{"local": "10.30.0.1"}]}])]
+        running.append(Pod(node, "dummy2", FROM_POOL, address))
+    if node.has_queues:
+        running.append(Pod(node, "nic0", {}, **SHARE))
+    return running, Pod(node, "dummy1", {"podIfName": "net2"}, is_up("net2"))
 
 
 class UpdatedNode(nc.Netclaim):
