@@ -144,15 +144,6 @@ void child_move_to(struct macvlan *m, struct manager_device *d, const char *pare
 	str_replace(&s->parent_device, seen && *seen->device ? seen->device : NULL);
 }
 
-void child_note_given_parent(const struct macvlan *m, struct manager_device *d, struct child *c)
-{
-	struct child_state *s = d->state;
-
-	if (!s->is_parent_given.v)
-		s->is_parent_given = iface_gives_parent(iface_of_group(m, s->group));
-	c->is_parent_given = s->is_parent_given.v;
-}
-
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	struct child_state *s = d->state;

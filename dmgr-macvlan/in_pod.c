@@ -449,7 +449,6 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 		(void)snprintf(
 			child->parent_mac, sizeof(child->parent_mac), "%.17s", link->mac);
 	child_move_to(m, d, child->parent);
-	child_note_given_parent(m, d, child);
 	state = rec_packed(&rec_child_state, s);
 	returns_device = !packed_equal(state, d->alloc->device->state);
 	/* Renew the note if hostAccess was checked, if the link is new in the pod, or if the answer has the

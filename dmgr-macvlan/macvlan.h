@@ -148,9 +148,6 @@ int child_check_example(
 int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err);
 int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
-/* For a running child: releases before 0.7.0 have not recorded is_parent_given. */
-void child_note_given_parent(
-	const struct macvlan *m, struct manager_device *d, struct child *c);
 /* For a child whose link is to be made: sets its parent to the present one of its group. */
 int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);
 /* Sets the parent in the state of a child. */

@@ -6,7 +6,6 @@
 
 #include "common/base/quantity.h"
 #include "common/record/check.h"
-#include "common/record/mp.h"
 #include "common/record/pattern.h"
 
 #define MAX_IFACES 256
@@ -403,7 +402,6 @@ static int check_parameters(
 	const struct candidate *d, const struct device_config *config, struct err *err)
 {
 	const struct interface_options *i = config_interface(config);
-	struct mp_cursor packed = mp_cursor(d->device->state->bytes);
 	struct child_state s = {0};
 	int rc;
 
@@ -415,7 +413,7 @@ static int check_parameters(
 		return err_field(err,
 			"parameters.interface.addressing: %s is created in the pod, and has no addresses to inherit",
 			d->subject);
-	if (rec_unpack(&rec_child_state, &packed, &s, err) < 0)
+	if (rec_from_packed(&rec_child_state, d->device->state, &s, err) < 0)
 		return 0;
 	rc = child_choose(&s, config, err);
 	rc = rc != 0 ? rc : child_check_options(&s, config, err);

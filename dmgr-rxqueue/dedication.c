@@ -167,7 +167,7 @@ int dedication_converge(struct rxqueue *r, struct device_list *inventory)
 	rec_fini(&rec_rxqueue_record, &round.recorded);
 	rec_fini(&rec_rxqueue_record, &round.next);
 	free(round.seen.v);
-	if (!r->host.records || packed_equal(next, r->host.record))
+	if (packed_equal(next, r->host.record))
 		return round.again || round.is_unsure;
 	r->host.new_record = take_ptr(next);
 	return MANAGER_RECORD_FIRST;

@@ -151,7 +151,6 @@ static int open_host(struct selftest *t, struct err *err)
 {
 	struct manager_host *host = &t->s.host;
 
-	host->repeats = true;
 	host->prepared = prepared_new();
 	host->netns_fd = open(OWN_NAMESPACE, O_RDONLY | O_CLOEXEC);
 	if (host->netns_fd < 0)
@@ -349,7 +348,7 @@ static int attach(struct selftest *t, struct manager_device *d,
 static int try_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
 {
 	const struct device_attach request = {
-		.allocation = a, .if_name = (char[]){POD_IF_NAME}};
+		.allocation = a, .if_name = (char[]){POD_IF_NAME}, .is_repeated = {true, true}};
 	cleanup_manager_device struct manager_device d = {0};
 	int rc;
 

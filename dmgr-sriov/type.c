@@ -74,9 +74,9 @@ static void set_defaults(void *config)
 
 static bool is_nic(const struct device *device)
 {
-	struct mp_cursor state = mp_cursor(device->state ? device->state->bytes : NULL);
+	cleanup_mp_doc struct mp_doc doc = {0};
 
-	return device->state && mp_find(&state, STATE_IS_NIC);
+	return mp_find(packed_unpack(&doc, device->state), STATE_IS_NIC) != NULL;
 }
 
 /* A physical function is bound for a claim only if it has no virtual functions and nics names it. */

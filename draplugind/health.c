@@ -11,7 +11,6 @@
 #include <assert.h>
 
 #include "common/base/log.h"
-#include "common/record/mp.h"
 #include "common/wire/api.h"
 #include "proto/health.pb.h"
 
@@ -60,9 +59,8 @@ static bool send_all(const struct health *h, const struct devices_health *known,
 
 static void unpack_known(const struct health *h, struct devices_health *ret)
 {
-	struct mp_cursor c = mp_cursor(h->known->bytes);
 	struct err err;
-	const int rc = rec_unpack(known_desc(), &c, ret, &err);
+	const int rc = rec_from_packed(known_desc(), h->known, ret, &err);
 
 	assert(rc == 0); /* it was accepted once */
 	(void)rc;

@@ -33,17 +33,13 @@ char *files_socket_path(const char *kubelet_dir, const char *driver, enum files_
 static int take_record(
 	const struct rec_desc *desc, struct buf *bytes, void *rec, struct err *err)
 {
-	struct mp_cursor cursor = mp_cursor(bytes->data);
-	struct mp_scan scan = {0};
-	const int whole = mp_scan(&scan, bytes->data, bytes->len, WRITER_MAX_REQUEST, err);
+	cleanup_mp_doc struct mp_doc doc = {0};
+	const ssize_t len = mp_read(&doc, bytes->data, bytes->len, WRITER_MAX_REQUEST, err);
 
-	if (whole == 0)
-		return err_set(err, ERR_INVALID, "a request for files is cut short");
-	if (whole < 0 || mp_check(bytes->data, scan.at, err) < 0 ||
-		rec_unpack(desc, &cursor, rec, err) < 0)
+	if (len < 0 || rec_unpack(desc, &doc.root, rec, err) < 0)
 		return -1;
-	bytes->data += scan.at;
-	bytes->len -= scan.at;
+	bytes->data += len;
+	bytes->len -= (size_t)len;
 	return 0;
 }
 

@@ -22,21 +22,19 @@
 
 char *cni_type(const struct address_take *take)
 {
-	struct mp_cursor c = mp_cursor(take->ipam->bytes);
-	struct mp_value type = {0};
+	cleanup_mp_doc struct mp_doc doc = {0};
+	char *type = mp_strdup(mp_find(packed_unpack(&doc, take->ipam), "type"));
 
-	if (mp_find(&c, "type"))
-		type = mp_next(&c);
-	return type.type == MP_TEXT ? xmemdup0(type.text.v, type.text.len) : xstrdup("");
+	return type ? type : xstrdup("");
 }
 
 void cni_put_config(const struct address_take *take, struct buf *to)
 {
-	struct mp_cursor ipam = mp_cursor(take->ipam->bytes);
+	json_auto_t *config = json_pack("{ss ss ss so}", "cniVersion", CNI_VERSION, "name", take->pool,
+		"type", "netclaim", "ipam", packed_open(take->ipam));
+	cleanup_free char *text = json_dumps(config, JSON_COMPACT);
 
-	buf_printf(to, "{\"cniVersion\":\"" CNI_VERSION "\",\"name\":\"%s\",\"type\":\"netclaim\",\"ipam\":", take->pool);
-	mp_put_json(&ipam, to);
-	buf_puts(to, "}\n");
+	buf_printf(to, "%s\n", text ? text : "");
 }
 
 static void put_arg(struct buf *to, const char *name, const char *value)

@@ -43,10 +43,8 @@ static void on_plugins(void *ctx, struct rpc_call *call, const void *request, in
 	for (size_t i = 0; i < types->n && result.lacks.n < DEVICE_LIST_MAX_NOTES; i++)
 		if (!is_installed(c, types->v[i]))
 			(void)lacks_add(&result.lacks, "no-plugin", NULL, types->v[i], "the plugin %s of an address pool is no program in %.1024s", types->v[i], c->path);
-	lacks_add_messages(&result.lacks, &result.messages);
 	rpc_reply(call, &result, NULL);
 	lacks_fini(&result.lacks);
-	strlist_fini(&result.messages);
 }
 
 static const struct rpc_service services[] = {

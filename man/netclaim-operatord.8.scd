@@ -120,8 +120,7 @@ nor on the same change when it is made again after a later rollout.
 The chart sets it from the value _acceptChange_. A new value of _netclaim-retry_ instead tries the change again, with all checks.
 
 Without a last good spec, the rollout stops and the node keeps the change. That is so during the first rollout, and after a restart of operatord if
-the CRD is older than release 0.7.0. An operatord before 0.7.0 also only stops, after *--deadline*. A node before 0.7.0 does not inspect its pods
-for a change. A node of release 0.7.0 also reports an outage during a change of the next hops; use _netclaim-retry_ then.
+the CRD is Cilium's. A node of release 0.7.0 also reports an outage during a change of the next hops; use _netclaim-retry_ then.
 A NodeConfig that was made by hand has no rollout: it has the reason _PodsCutOff_ and the condition _Stalled_ until the pods recover.
 
 ## Setting nodes back

@@ -387,7 +387,7 @@ that statd's option *--query-group* names. statctl tries to connect only once, e
 	  of its port, unless a running pod has the same setting on that adapter;
 	- an MTU above that of the PF;
 	- whether the change solves the problem of a configuration that is _Stalled_;
-	- a node that does not answer, or whose statctl is of release 0.6.0;
+	- a node that does not answer;
 	- whether containerd 1.7 has CDI.
 
 	A warning does not change the result. The command warns of a VLAN or of IPv6 whose frames Cilium would

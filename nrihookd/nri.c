@@ -176,7 +176,7 @@ static enum ttrpc_code code_of(enum err_kind kind)
 	case ERR_UNAVAILABLE:
 	case ERR_DEADLINE: return TTRPC_UNAVAILABLE;
 	case ERR_NOT_FOUND:
-	case ERR_NO_METHOD:
+	case ERR_NAME_TAKEN:
 	case ERR_INVALID:
 	case ERR_CONFLICT: return TTRPC_FAILED_PRECONDITION;
 	case ERR_NONE:

@@ -131,16 +131,6 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 		str_replace(&watched->o->world.ledger.trouble, error->err.message);
 		decide_soon(watched->o);
 	}
-	/* The ClusterRole of release 0.4.0 has no Services. */
-	if (watched->source == SOURCE_SERVICES && error->status == 403) {
-		watched->o->world.synced[SOURCE_SERVICES] = true;
-		decide_soon(watched->o);
-	}
-	/* The Role of release 0.5.0 has no EndpointSlice. */
-	if (watched->source == SOURCE_API_SERVER && error->status == 403) {
-		watched->o->world.synced[SOURCE_API_SERVER] = watched->o->world.hosts.is_forbidden = true;
-		decide_soon(watched->o);
-	}
 	if (watched->source == SOURCE_CILIUM_NODES && error->status == 404) {
 		LOG(INFO, NO_FIELDS, "the kind CiliumNode was deleted; nodes are selected by the labels of Nodes");
 		kube_watch_free(take_ptr(watched->o->watched[SOURCE_CILIUM_NODES].watch));

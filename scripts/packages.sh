@@ -14,7 +14,8 @@
 set -euo pipefail
 
 libraries=(libc6-dev libuv1-dev libnghttp2-dev libnanopb-dev libjansson-dev libyaml-dev libcurl4-openssl-dev libc-ares-dev
-	libnl-3-dev libnl-genl-3-dev libnl-route-3-dev libnftnl-dev libmnl-dev libcap-ng-dev libseccomp-dev uthash-dev)
+	libnl-3-dev libnl-genl-3-dev libnl-route-3-dev libnftnl-dev libmnl-dev libcap-ng-dev libseccomp-dev uthash-dev
+	libmicrohttpd-dev libsodium-dev libssl-dev libunistring-dev)
 test_libraries=(check libsubunit-dev)
 build=(gcc make pkg-config nanopb protobuf-compiler python3 python3-protobuf scdoc "${libraries[@]}")
 deb=(debhelper)
@@ -26,8 +27,6 @@ integration=(ccache "${test_libraries[@]}" jq strace mandoc python3-pytest pytho
 	nghttp2-server systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base
 	apparmor python3-markdown original-awk time)
 tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv lua5.1)
-# what release 0.1.0 needs besides, which tests/compat builds
-tests+=(libsmartcols-dev)
 
 missing() {
 	local p

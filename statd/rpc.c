@@ -119,7 +119,7 @@ static void serve_manager_hello(
 		refuse(call, ERR_INVALID, "there is no manager of this type");
 	} else if (role < PEER_NETNSD && !manager_is_wanted(s, role)) {
 		let_sleep(s, role, call);
-	} else if (peer_connected(&s->peers, role, rpc_call_conn(call), &err) < 0) {
+	} else if (peer_connected(&s->peers, role, rpc_call_conn(call), hello->version, &err) < 0) {
 		rpc_reply_err(call, &err);
 	} else {
 		json_t *section = role < PEER_NETNSD ? config_given(&s->config, manager_types[role]) : NULL;
@@ -127,12 +127,10 @@ static void serve_manager_hello(
 		if (role < PEER_NETNSD) {
 			result = pools_for_managers(&s->config.spec.pools);
 			record = manager_record_read(&s->records, manager_types[role]);
-			result.records = (struct rec_bool){true, manager_types[role]->keeps_record};
 			result.record = record;
 		}
 		result.config = section ? section : none;
 		peer_set_left_open(&s->peers, role, hello->left_open);
-		peer_set_abilities(&s->peers, role, hello);
 		rpc_reply(call, &result, NULL);
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
@@ -176,7 +174,7 @@ static void serve_manager_devices(
 	(void)snprintf(count, sizeof(count), "%zu device%s", list->devices.n - n_spare,
 		plural(list->devices.n - n_spare));
 	peer_set_state(&s->peers, role, "published", count);
-	peer_set_notes(&s->peers, role, &list->notes, &list->lacks, &list->lack_messages);
+	peer_set_notes(&s->peers, role, &list->notes, &list->lacks);
 	LOG(INFO, FIELDS(F("manager", peer_role_name(role)), F("devices", count)),
 		"inventory published");
 	s->life->check_ready(s);
@@ -258,7 +256,7 @@ static void serve_front_hello(
 		refuse(call, ERR_INVALID, "unknown role");
 		return;
 	}
-	if (peer_connected(&s->peers, role, rpc_call_conn(call), &err) < 0) {
+	if (peer_connected(&s->peers, role, rpc_call_conn(call), hello->version, &err) < 0) {
 		rpc_reply_err(call, &err);
 		return;
 	}

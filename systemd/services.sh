@@ -201,14 +201,6 @@ holder_ended() {
 	delete_namespace "$1"
 }
 
-# A holder of an earlier release, which has run since before the update, has written no resolver.
-service_begins() {
-	for holder in $(holders_of "$1"); do
-		[ -e "$RESOLVERS/$(instance_of "$holder")" ] ||
-			! systemctl --quiet is-active "$holder" || write_resolver "$holder"
-	done
-}
-
 has_other_user() {
 	for unit in $(show BoundBy,RequiredBy,WantedBy "$1"); do
 		[ "$unit" != "$2" ] || continue
@@ -280,7 +272,6 @@ case ${1-} in
 holder-begins) holder_begins "$2" "$3" "$4" ;;
 holder-ready) holder_ready "$2" ;;
 holder-ended) holder_ended "$2" ;;
-service-begins) service_begins "$2" ;;
 service-ended) service_ended "$2" ;;
 update-resolvers) update_resolvers ;;
 watch-boot) watch_boot ;;

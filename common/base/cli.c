@@ -366,34 +366,10 @@ static void apply(
 	}
 }
 
-/* The shortest abbreviation of each that a release accepted. Newer options share these prefixes. */
-static const struct {
-	const char *option;
-	size_t shortest;
-} abbreviated[] = {{"devinfo-dir", 1}, {"namespace", 3}, {"netns", 2}, {"output", 1}, {"runtime-dir", 1}};
-
-#define MAX_ABBREVIATIONS 32
-
 struct getopt_tables {
-	struct option rows[MAX_ROWS + MAX_ABBREVIATIONS + 1];
-	char abbreviations[MAX_ABBREVIATIONS][16];
-	size_t n_abbreviations;
+	struct option rows[MAX_ROWS + 1];
 	char letters[1 + 2 * MAX_ROWS + 1];
 };
-
-/* getopt prefers a whole name to a prefix, so each abbreviation gets a row after the options. */
-static void add_abbreviations(const struct cli *cli, struct getopt_tables *t,
-	const struct option *option, size_t shortest)
-{
-	for (size_t len = shortest; len < strlen(option->name); len++) {
-		const size_t at = t->n_abbreviations++;
-		struct option *added = &t->rows[n_rows(cli) + at];
-
-		assert(at < MAX_ABBREVIATIONS && len < sizeof(t->abbreviations[0]));
-		*added = *option;
-		added->name = memcpy(t->abbreviations[at], option->name, len);
-	}
-}
 
 static void fill_getopt_tables(const struct cli *cli, struct getopt_tables *t)
 {
@@ -409,9 +385,6 @@ static void fill_getopt_tables(const struct cli *cli, struct getopt_tables *t)
 			.has_arg = o->type == CLI_FLAG ? no_argument : required_argument,
 			.val = ROW_BASE + (int)i,
 		};
-		for (size_t k = 0; k < ARRAY_SIZE(abbreviated); k++)
-			if (strcmp(abbreviated[k].option, o->name) == 0)
-				add_abbreviations(cli, t, &t->rows[i], abbreviated[k].shortest);
 		if (!o->letter)
 			continue;
 		*letter++ = o->letter;

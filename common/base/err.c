@@ -20,7 +20,7 @@ static const struct err_kind_info kinds[ERR_KIND_MAX] = {
 	[ERR_UNAVAILABLE] = {"unavailable", 14, true},
 	[ERR_DEADLINE] = {"deadline", 4, true},
 	[ERR_INTERNAL] = {"internal", 13, true},
-	[ERR_NO_METHOD] = {"no_method", 12, false},
+	[ERR_NAME_TAKEN] = {"name_taken", 9, true},
 };
 
 const struct err_kind_info *err_kind_info(enum err_kind kind)

@@ -32,7 +32,7 @@ enum err_kind {
 	ERR_UNAVAILABLE, /* a required process or kernel feature is missing */
 	ERR_DEADLINE,    /* no answer in time; the operation may or may not have been done */
 	ERR_INTERNAL,    /* any other error, including refusals of the kernel */
-	ERR_NO_METHOD,   /* the peer does not know the method, as one of an older release may not */
+	ERR_NAME_TAKEN,  /* a conflict: another interface of the pod has the name */
 	ERR_KIND_MAX
 };
 

@@ -17,5 +17,5 @@ int text_read(int fd, const char *name, size_t max_bytes, struct buf *ret, struc
 
 /* Converts text in place to UTF-8 without a byte order mark. It may be UTF-8 or UTF-16. Whatever
  * is invalid in its encoding becomes TEXT_REPLACEMENT, and the result is 1 then. ERR_INVALID for
- * UTF-32 and for a NUL. */
+ * a NUL, as UTF-32 has. */
 int text_to_utf8(const char *name, struct buf *text, struct err *err);

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 #include <time.h>
+#include <unistr.h>
 
 const char *memory_limit_message;
 
@@ -363,63 +364,24 @@ bool is_whole_number(double v)
 	return v > -exact && v < exact && (double)(int64_t)v == v;
 }
 
-size_t utf8_sequence(const char *text, size_t len)
-{
-	const unsigned char *s = (const unsigned char *)text;
-	unsigned char low = 0x80, high = 0xbf;
-	size_t n;
-
-	if (s[0] < 0x80)
-		return 1;
-	if (s[0] >= 0xc2 && s[0] <= 0xdf)
-		n = 2;
-	else if (s[0] >= 0xe0 && s[0] <= 0xef)
-		n = 3;
-	else if (s[0] >= 0xf0 && s[0] <= 0xf4)
-		n = 4;
-	else
-		return 0;
-	if (n > len)
-		return 0;
-	if (s[0] == 0xe0)
-		low = 0xa0;
-	else if (s[0] == 0xed)
-		high = 0x9f;
-	else if (s[0] == 0xf0)
-		low = 0x90;
-	else if (s[0] == 0xf4)
-		high = 0x8f;
-	if (s[1] < low || s[1] > high)
-		return 0;
-	for (size_t i = 2; i < n; i++)
-		if (s[i] < 0x80 || s[i] > 0xbf)
-			return 0;
-	return n;
-}
-
 bool utf8_valid(const char *text, size_t len)
 {
-	const unsigned char *p = (const unsigned char *)text;
+	return !u8_check((const uint8_t *)text, len);
+}
 
-	while (len > 0) {
-		size_t n = *p < 0x80 ? 1 : utf8_sequence((const char *)p, len);
+/* The length of the character at s, or 0 if it is not valid. */
+static size_t utf8_decode(const char *s, ucs4_t *ret)
+{
+	const int n = u8_mbtoucr(ret, (const uint8_t *)s, strnlen(s, 3) + 1);
 
-		if (n == 0)
-			return false;
-		p += n;
-		len -= n;
-	}
-	return true;
+	return n > 0 ? (size_t)n : 0;
 }
 
 size_t utf8_control(const char *s, unsigned *ret_code)
 {
-	const unsigned char *p = (const unsigned char *)s;
-	const size_t n = utf8_sequence(s, SIZE_MAX);
-	unsigned code = n > 1 ? *p & 0x7fu >> n : *p;
+	ucs4_t code;
+	const size_t n = utf8_decode(s, &code);
 
-	for (size_t i = 1; i < n; i++)
-		code = code << 6 | (p[i] & 0x3fu);
 	*ret_code = code;
 	if (code < 0x20 || (code >= 0x7f && code < 0xa0) || code == 0x061c || code == 0x200e ||
 		code == 0x200f || (code >= 0x2028 && code <= 0x202e) ||
@@ -431,8 +393,8 @@ size_t utf8_control(const char *s, unsigned *ret_code)
 void str_sanitize(char *s)
 {
 	while (*s) {
-		const size_t n = utf8_sequence(s, SIZE_MAX);
-		unsigned code;
+		ucs4_t code;
+		const size_t n = utf8_decode(s, &code);
 
 		if (n == 0 || utf8_control(s, &code) > 0)
 			memset(s, '?', MAX(n, 1u));

@@ -174,9 +174,6 @@ const char *plural(size_t n);
 
 /* Checks for UTF-8 as in RFC 3629. NUL counts as an ordinary character. */
 bool utf8_valid(const char *text, size_t len);
-/* The length of the valid UTF-8 sequence at text (no surrogates, nothing above U+10FFFF, no overlong
- * forms), or 0. len is not 0. A NUL byte also ends the input. */
-size_t utf8_sequence(const char *text, size_t len);
 /* The length of the character at s if it must not be shown as it is, or 0: the controls C0 and C1,
  * what changes the direction of text or breaks a line, and what XML forbids. */
 size_t utf8_control(const char *s, unsigned *ret_code);

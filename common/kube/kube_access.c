@@ -13,6 +13,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <sodium/utils.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/stat.h>
@@ -20,7 +21,6 @@
 
 #include "common/base/landlock.h"
 #include "common/base/util.h"
-#include "common/kube/kube_base64.h"
 #include "common/kube/kube_reader.h"
 #include "common/kube/documents/manifest.h"
 #include "common/record/json_member.h"
@@ -125,9 +125,11 @@ void kube_secret_free(char *text)
 static char *base64_decode(const char *text)
 {
 	size_t len = 0;
-	cleanup_free char *out = kube_base64_decode(text, &len);
+	cleanup_free char *out = xcalloc(strlen(text) + 1, 1);
+	const int rc = sodium_base642bin((unsigned char *)out, strlen(text), text, strlen(text), "\r\n", &len, NULL,
+		sodium_base64_VARIANT_ORIGINAL);
 
-	return out && strlen(out) == len ? take_ptr(out) : NULL;
+	return rc == 0 && strlen(out) == len ? take_ptr(out) : NULL;
 }
 
 static bool is_pem(const char *text)

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * A certificate is read by hand, because libcurl may use any TLS library and offers no access to
- * the client's certificate. Only the path to one field is walked, without recursion.
- */
 #include "common/kube/kube_expiry.h"
 
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <sodium/utils.h>
 #include <string.h>
 #include <time.h>
 
 #include "common/base/util.h"
-#include "common/kube/kube_base64.h"
 #include "common/record/json_member.h"
 
 #define LAST_SECOND 253402300799 /* of the year 9999 */
@@ -20,18 +18,15 @@
 static json_t *decode_payload(const char *token)
 {
 	const char *begin = strchr(token, '.'), *end = begin ? strchr(begin + 1, '.') : NULL;
-	cleanup_free char *text = NULL, *json = NULL;
+	cleanup_free char *json = xstrdup(token);
 	size_t len;
 
-	if (!end || strchr(end + 1, '.'))
+	if (!end || strchr(end + 1, '.') ||
+		sodium_base642bin((unsigned char *)json, strlen(token), begin + 1,
+			(size_t)(end - begin) - 1, "=", &len, NULL,
+			sodium_base64_VARIANT_URLSAFE_NO_PADDING) < 0)
 		return NULL;
-	len = (size_t)(end - begin) - 1;
-	text = xasprintf("%.*s%.*s", (int)len, begin + 1, (int)((4 - len % 4) % 4), "===");
-	for (char *c = text; *c; c++)
-		if (*c == '-' || *c == '_')
-			*c = *c == '-' ? '+' : '/';
-	json = kube_base64_decode(text, &len);
-	return json ? json_loadb(json, len, 0, NULL) : NULL;
+	return json_loadb(json, len, 0, NULL);
 }
 
 static int64_t seconds_at(const json_t *payload, const char *name)
@@ -92,119 +87,21 @@ bool token_claims_bind_node(const struct token_claims *claims)
 
 /* --- certificates ------------------------------------------------------------------------- */
 
-enum der_tag {
-	DER_INTEGER = 0x02,
-	DER_UTC_TIME = 0x17,
-	DER_GENERALIZED_TIME = 0x18,
-	DER_SEQUENCE = 0x30,
-	DER_VERSION = 0xa0,
-};
-
-struct der {
-	const uint8_t *at;
-	size_t len;
-};
-
-/* If the next element has this tag, moves `in` behind it and returns its content (X.690, 8.1). */
-static bool der_take(struct der *in, enum der_tag tag, struct der *ret)
-{
-	size_t head = 2, len;
-
-	if (in->len < head || in->at[0] != tag)
-		return false;
-	len = in->at[1];
-	if (len & 0x80) {
-		head += len & 0x7f;
-		if (head == 2 || head > 5 || head > in->len)
-			return false;
-		len = 0;
-		for (size_t i = 2; i < head; i++)
-			len = len << 8 | in->at[i];
-	}
-	if (len > in->len - head)
-		return false;
-	*ret = (struct der){.at = in->at + head, .len = len};
-	in->at += head + len;
-	in->len -= head + len;
-	return true;
-}
-
-static int two_digits(const uint8_t *at)
-{
-	return (at[0] - '0') * 10 + (at[1] - '0');
-}
-
-/* YYMMDDHHMMSSZ for the years 1950 to 2049, or YYYYMMDDHHMMSSZ (RFC 5280, 4.1.2.5). */
-static bool der_take_time(struct der *in, int64_t *ret_s)
-{
-	struct der text = {0};
-	const bool is_short = der_take(in, DER_UTC_TIME, &text);
-	const uint8_t *month;
-	struct tm tm;
-	int year;
-
-	if (!is_short && !der_take(in, DER_GENERALIZED_TIME, &text))
-		return false;
-	if (text.len != (is_short ? 13u : 15u) || text.at[text.len - 1] != 'Z')
-		return false;
-	for (size_t i = 0; i < text.len - 1; i++)
-		if (text.at[i] < '0' || text.at[i] > '9')
-			return false;
-	year = two_digits(text.at);
-	if (is_short)
-		year += year < 50 ? 2000 : 1900;
-	else
-		year = year * 100 + two_digits(text.at + 2);
-	month = text.at + (is_short ? 2 : 4);
-	tm = (struct tm){
-		.tm_year = year - 1900,
-		.tm_mon = two_digits(month) - 1,
-		.tm_mday = two_digits(month + 2),
-		.tm_hour = two_digits(month + 4),
-		.tm_min = two_digits(month + 6),
-		.tm_sec = two_digits(month + 8),
-	};
-	*ret_s = timegm(&tm);
-	*ret_s = MIN(MAX(*ret_s, 1), LAST_SECOND);
-	return true;
-}
-
-/* Certificate ─▶ tbsCertificate ─▶ validity ─▶ notAfter (RFC 5280, 4.1) */
-static bool der_find_not_after(struct der in, int64_t *ret_s)
-{
-	struct der certificate, fields, validity, skipped;
-	int64_t not_before_s;
-
-	if (!der_take(&in, DER_SEQUENCE, &certificate) ||
-		!der_take(&certificate, DER_SEQUENCE, &fields))
-		return false;
-	(void)der_take(&fields, DER_VERSION, &skipped);     /* version 1 has none */
-	return der_take(&fields, DER_INTEGER, &skipped) &&  /* serialNumber */
-	       der_take(&fields, DER_SEQUENCE, &skipped) && /* signature */
-	       der_take(&fields, DER_SEQUENCE, &skipped) && /* issuer */
-	       der_take(&fields, DER_SEQUENCE, &validity) &&
-	       der_take_time(&validity, &not_before_s) && der_take_time(&validity, ret_s);
-}
-
 int certificate_expiry(const char *pem, int64_t *ret_expires_s, struct err *err)
 {
-	static const char head[] = "-----BEGIN CERTIFICATE-----";
-	const char *begin = strstr(pem, head);
-	const char *end =
-		begin ? strstr(begin + strlen(head), "-----END CERTIFICATE-----") : NULL;
-	cleanup_buf struct buf text = BUF_INIT;
-	cleanup_free char *der = NULL;
-	size_t len = 0;
+	static char no_password[] = ""; /* or OpenSSL would ask the terminal for one */
+	BIO *text = BIO_new_mem_buf(pem, -1);
+	X509 *certificate = PEM_read_bio_X509(text, NULL, NULL, no_password);
+	struct tm end;
+	const bool is_read =
+		certificate && ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end);
 
-	if (!end)
-		return err_set(err, ERR_INVALID, "has no PEM block CERTIFICATE");
-	/* TLS libraries accept blanks around the lines (RFC 7468, 2) */
-	for (const char *c = begin + strlen(head); c < end; c++)
-		if (*c != ' ' && *c != '\t')
-			buf_put(&text, c, 1);
-	der = text.len ? kube_base64_decode(text.data, &len) : NULL;
-	if (!der || !der_find_not_after((struct der){.at = (const uint8_t *)der, .len = len},
-			    ret_expires_s))
-		return err_set(err, ERR_INVALID, "is not an X.509 certificate");
+	X509_free(certificate);
+	BIO_free(text);
+	ERR_clear_error(); /* libcurl would report it as its own */
+	if (!is_read)
+		return err_set(err, ERR_INVALID, "is not an X.509 certificate in PEM");
+	*ret_expires_s = timegm(&end);
+	*ret_expires_s = MIN(MAX(*ret_expires_s, 1), LAST_SECOND);
 	return 0;
 }

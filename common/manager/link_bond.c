@@ -210,7 +210,8 @@ static int add_to_bond(const struct manager_device *d, const struct device_attac
 		rc = find_bond(ends->pod, a->if_name, &member, &bond, err);
 	ret->was_there.v = true;
 	if (rc != 0 && is_the_pods &&
-		(rc > 0 || err->kind == ERR_NOT_FOUND || err->kind == ERR_CONFLICT))
+		(rc > 0 || err->kind == ERR_NOT_FOUND || err->kind == ERR_CONFLICT ||
+			err->kind == ERR_NAME_TAKEN))
 		return 0; /* the pod uses the member in another way */
 	if (rc > 0)
 		rc = create_bond(ends->pod, a, err) < 0

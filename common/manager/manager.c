@@ -362,7 +362,6 @@ static void restore_one(
 		    &err) == 0 &&
 		device_check(ret->device, &err) == 0) {
 		manager_keep_prepared(m, a, ret->device);
-		manager_read_files(m, a, ret->device, &ret->files);
 		verify_restored(m, a, ret);
 		return;
 	}
@@ -422,7 +421,6 @@ static int configure(struct manager *m, const struct manager_hello_result *hello
 	m->host->offers_physical = hello->offers_physical.v;
 	m->host->inherits = hello->inherits.v;
 	m->host->binds = hello->binds.v;
-	m->host->repeats = hello->repeats.v;
 	if (rc == 0)
 		rc = m->ops->configure(m->ctx, config, err);
 	rec_fini(type->config, config);
@@ -442,7 +440,6 @@ static int on_hello(void *ctx, const void *result, struct err *err)
 	const struct manager_hello_result *hello = result;
 	struct manager *m = ctx;
 
-	m->host->records = hello->records.v;
 	m->host->plans = m->host->nl.is_read_only = hello->plans.v;
 	if (hello->plans.v)
 		dampers_ignore_boot();

@@ -43,9 +43,7 @@ struct manager_host {
 	bool offers_physical;      /* a pool offers physical functions */
 	bool inherits;             /* a pool has addressing: Inherit */
 	bool binds;                /* a pool lets functions be bound to another driver, or anew for a GUID */
-	bool repeats;              /* statd knows MANAGER_UNFINISHED; that of release 0.2.0 does not */
 	bool plans;                /* it serves `statctl plan`, and changes nothing on the host */
-	bool records;              /* statd has manager.record; older ones do not */
 	struct packed *record;     /* as statd has it; NULL: none */
 	struct packed *new_record; /* of MANAGER_RECORD_FIRST; NULL: none */
 	bool is_changed;           /* an operation may set it: the inventory must be read again */

@@ -39,14 +39,11 @@ static void settle(struct manager *m, const struct manager_device *d)
 		m->ops->settle(m->ctx, d->name);
 }
 
-/* err has what an unfinished operation waits for. A statd that would take it for done gets a failure. */
-static int take_unfinished(const struct manager *m, int rc, char **ret, struct err *err)
+/* err has what an unfinished operation waits for. */
+static int take_unfinished(int rc, char **ret, const struct err *err)
 {
-	if (rc != MANAGER_UNFINISHED)
-		return rc;
-	if (!m->host->repeats)
-		return err_wrap(err, "waiting");
-	*ret = xstrdup(err->message);
+	if (rc == MANAGER_UNFINISHED)
+		*ret = xstrdup(err->message);
 	return rc;
 }
 
@@ -105,7 +102,7 @@ static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	struct device_free_result *r = result;
-	const int rc = take_unfinished(m, free_device(m, request, err), &r->unfinished, err);
+	const int rc = take_unfinished(free_device(m, request, err), &r->unfinished, err);
 
 	if (rc == 0 && m->host->prepared)
 		prepared_drop(m->host->prepared, request);
@@ -140,7 +137,7 @@ static int run(struct manager *m, const struct device_alloc *a, manager_device_o
 	ret->device = xcalloc(1, sizeof(*ret->device));
 	rc = op(m->ctx, &d, ret->device, err);
 	ret->note = take_ptr(d.note);
-	return take_unfinished(m, rc, &ret->unfinished, err);
+	return take_unfinished(rc, &ret->unfinished, err);
 }
 
 static int serve_observe(struct manager *m, const void *request, int *fds UNUSED,
@@ -517,7 +514,7 @@ static int serve_rdma(struct manager *m, const void *request, int *fds, void *re
 	settle(m, &d);
 	if (rc == 0)
 		manager_read_files(m, rdma->allocation, r->device, &r->files);
-	return take_unfinished(m, rc, &r->unfinished, err);
+	return take_unfinished(rc, &r->unfinished, err);
 }
 
 static int serve_detach(struct manager *m, const void *request, int *fds,
@@ -535,7 +532,7 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 	if (rc >= 0 && rc != MANAGER_UNFINISHED && mv.pod.sock)
 		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
 	settle(m, &mv.device);
-	return take_unfinished(m, rc, &r->unfinished, err);
+	return take_unfinished(rc, &r->unfinished, err);
 }
 
 static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,

@@ -6,7 +6,6 @@
 #include "common/base/log.h"
 #include "common/manager/inventory/device_list.h"
 #include "common/manager/manager.h"
-#include "common/record/mp.h"
 
 int manager_state_open(
 	const struct manager_ops *ops, const struct device *device, void *ret, struct err *err)
@@ -14,7 +13,7 @@ int manager_state_open(
 	json_auto_t *tree = NULL;
 
 	/* the slower way names the field with "state" in front */
-	if (!device->state || rec_unpack(ops->state, &(struct mp_cursor){device->state->bytes}, ret, err) < 0) {
+	if (!device->state || rec_from_packed(ops->state, device->state, ret, err) < 0) {
 		tree = packed_open(device->state);
 		return rec_decode(ops->state, tree, REC_LENIENT, "state", NULL, ret, err);
 	}

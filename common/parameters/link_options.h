@@ -218,27 +218,26 @@ struct learnt {
 	 * the entry with the key default-route is first, and otherwise a later entry precedes an earlier one. */
 	struct strlist outranked;
 	struct rec_bool has_vlan_of_network;
-	struct rec_bool awaits_gateway; /* for a preferred default route: statd/addresses/claim_routes.c */
+	struct rec_bool without_default[2]; /* IPv4, IPv6: the pod has started without a default route that a new one would get */
 	struct rec_bool needs_default;  /* for a command, which has no eth0: statd/plan/claim_plan.c */
 	char *entry_interface; /* of a device on vfio-pci, so that operatord finds its entry in the annotation */
 	char *name_pattern;     /* podIfName with %d, before it got its number */
 	struct rec_int mtu; /* of a DHCP server */
 	struct rec_ip *lease; /* the address from a DHCP server */
 	char *former_lease; /* the address that the pod had before, until the change is reported */
-	char *client_mac;   /* in the client identifier of that lease; NULL: it has the text of release 0.2.0 */
+	char *client_mac;   /* in the client identifier of that lease; NULL: the identifier is a text */
 	char *host_name;    /* with which the lease was taken; NULL: none */
 	struct rec_int lease_end;    /* in seconds of 1970; unset: unknown */
-	struct lease_terms *lease_terms; /* NULL: the lease is of release 0.7.0 or earlier */
+	struct lease_terms *lease_terms; /* NULL: unknown until the next renewal */
 	struct rec_bool is_withheld; /* the link is to be without the address: statd/upkeep/leases.h */
 	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
-	struct rec_bool returns; /* the same client is expected back; unset: the lease is of a release that did not ask */
+	struct rec_bool returns; /* the same client is expected back; unset: unknown */
 	/* of the device's pool */
 	char *resource_name; /* unless Multus attaches it */
 	struct rec_int memlock;
 	struct rec_bool vfio_cdev, no_iommu;
 	struct rec_bool pool_filters; /* it has ingress, egress or antiSpoofing */
 	struct rec_bool guards_only_mac; /* it has macSpoofCheck, and no antiSpoofing */
-	struct rec_bool has_router_metric; /* of link_has_routers_second(); releases up to 0.6.0 have set a lower one */
 	struct rec_bool no_autoconf;  /* its limits let the link take no address from a router */
 	struct strlist of_pool; /* paths of the parameters that are the pool's, and change with it */
 	struct strlist pinned;  /* paths for which the claim or its class overrides the pool */

@@ -1,242 +1,74 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/*
- * msgpack-c writes; reading is done here, in place. msgpack-c reads a message into a tree of its
- * own: an inventory of 4096 virtual functions, 1.6 MB on the wire, takes 5.1 MB in that tree
- * beside the 2.1 MB that it takes as records, and all daemons together are to stay below 10 MiB.
- *
- * The scan is one loop over heads with an explicit stack of how many elements each open container
- * still has. A container's count must not exceed the bytes that the message may still have, since
- * every element takes at least one; so a false count is refused before it costs anything.
- *
- * Binary and extension types are refused: everything that the daemons send is text, numbers, lists
- * and maps, and a tree could not hold them. So are numbers that do not fit 64 bits with a sign, or
- * are not finite.
- *
- * Reading goes by the same heads. It trusts that the bytes were checked; recursion is as deep as
- * the scan lets a message be, or a tree that was encoded here.
- */
+/* Recursion is as deep as the scan lets a message be, or as a tree of this process is. */
 #include "common/record/mp.h"
-
-#include <assert.h>
-#include <math.h>
-#include <msgpack.h>
-#include <string.h>
 
 #include "common/record/json_member.h"
 
-/* --- heads -------------------------------------------------------------------------------- */
-
-/* What the first bytes from 0xc0 on stand for, and how many bytes behind them have the number, the
- * length of the text or the count of elements. */
-static const struct {
-	uint8_t type, size;
-} heads[0x20] = {
-	[0x00] = {MP_NULL, 0},
-	[0x02] = {MP_BOOL, 0},
-	[0x03] = {MP_BOOL, 0},
-	[0x0a] = {MP_REAL, 4},
-	[0x0b] = {MP_REAL, 8},
-	[0x0c] = {MP_INT, 1}, /* without a sign */
-	[0x0d] = {MP_INT, 2},
-	[0x0e] = {MP_INT, 4},
-	[0x0f] = {MP_INT, 8},
-	[0x10] = {MP_INT, 1}, /* with a sign */
-	[0x11] = {MP_INT, 2},
-	[0x12] = {MP_INT, 4},
-	[0x13] = {MP_INT, 8},
-	[0x19] = {MP_TEXT, 1},
-	[0x1a] = {MP_TEXT, 2},
-	[0x1b] = {MP_TEXT, 4},
-	[0x1c] = {MP_LIST, 2},
-	[0x1d] = {MP_LIST, 4},
-	[0x1e] = {MP_MAP, 2},
-	[0x1f] = {MP_MAP, 4},
-};
-
-static double real_of(uint64_t bits, size_t size)
-{
-	const uint32_t narrow_bits = (uint32_t)bits;
-	float narrow;
-	double wide;
-
-	memcpy(&narrow, &narrow_bits, sizeof(narrow));
-	memcpy(&wide, &bits, sizeof(wide));
-	return size == sizeof(narrow) ? (double)narrow : wide;
-}
-
-/* Reads a value that does not fit its first byte. */
-static int read_long(const uint8_t *p, size_t len, struct mp_value *ret)
-{
-	const size_t size = heads[*p - 0xc0].size;
-	uint64_t n = 0;
-
-	if (len < 1 + size)
-		return 0;
-	if (*p >= 0xd0 && *p <= 0xd3 && p[1] >= 0x80) /* negative: the bytes in front are 0xff */
-		n = UINT64_MAX;
-	for (size_t i = 1; i <= size; i++)
-		n = n << 8 | p[i];
-	ret->type = heads[*p - 0xc0].type;
-	switch (ret->type) {
-	case MP_NULL: break;
-	case MP_BOOL: ret->truth = *p == 0xc3; break;
-	case MP_INT:
-		if (*p == 0xcf && n > INT64_MAX)
-			return -1;
-		ret->number = (int64_t)n;
-		break;
-	case MP_REAL:
-		ret->real = real_of(n, size);
-		if (!isfinite(ret->real))
-			return -1;
-		break;
-	case MP_TEXT: ret->text = (struct mp_text){(const char *)p + 1 + size, n}; break;
-	case MP_LIST:
-	case MP_MAP: ret->count = (uint32_t)n; break;
-	case MP_INVALID: return -1;
-	}
-	return 1 + (int)size;
-}
-
-/* The length of the head, behind which a text has its bytes. 0: it is not there whole. -1: it is
- * refused. */
-static inline int read_value(const uint8_t *p, size_t len, struct mp_value *ret)
-{
-	if ((*p & 0xe0) == 0xa0) { /* most are short texts */
-		ret->type = MP_TEXT;
-		ret->text = (struct mp_text){(const char *)p + 1, *p & 0x1f};
-	} else if (*p < 0x80 || *p >= 0xe0) {
-		ret->type = MP_INT;
-		ret->number = *p < 0x80 ? *p : *p - 0x100;
-	} else if (*p < 0xa0) {
-		ret->type = *p < 0x90 ? MP_MAP : MP_LIST;
-		ret->count = *p & 0x0f;
-	} else {
-		return read_long(p, len, ret);
-	}
-	return 1;
-}
-
-/* --- scanning ----------------------------------------------------------------------------- */
-
-static int refuse_value(uint8_t first, struct err *err)
-{
-	switch (first) {
-	case 0xcf:
-		return err_set(err, ERR_INVALID, "a number does not fit 64 bits with a sign");
-	case 0xca:
-	case 0xcb: return err_set(err, ERR_INVALID, "a number is not finite");
-	default:
-		return err_set(
-			err, ERR_INVALID, "MessagePack type 0x%02x is not accepted", first);
-	}
-}
-
-/* Counts one element of the container that is open, if any. */
-static int take_element(struct mp_scan *s, enum mp_type type, struct err *err)
-{
-	struct mp_level *l;
-
-	if (++s->elements > MP_MAX_ELEMENTS)
-		return err_set(err, ERR_INVALID, "a message may have at most %u elements",
-			MP_MAX_ELEMENTS);
-	if (s->depth == 0)
-		return 0;
-	l = &s->level[s->depth - 1];
-	if (l->map) {
-		if (l->key && type != MP_TEXT)
-			return err_set(err, ERR_INVALID, "a map's key is not a text");
-		l->key = !l->key;
-	}
-	l->left--;
-	return 0;
-}
-
-static int open_container(
-	struct mp_scan *s, const struct mp_value *v, size_t max_bytes, struct err *err)
-{
-	uint64_t elements = v->type == MP_MAP ? (uint64_t)v->count * 2 : v->count;
-
-	if (elements > max_bytes - s->at)
-		return err_set(
-			err, ERR_INVALID, "a list or map of %u elements cannot fit", v->count);
-	if (elements == 0)
-		return 0;
-	if (s->depth == MP_MAX_DEPTH)
-		return err_set(err, ERR_INVALID, "nested deeper than %u levels",
-			(unsigned)MP_MAX_DEPTH);
-	s->level[s->depth++] = (struct mp_level){
-		.left = (uint32_t)elements, .map = v->type == MP_MAP, .key = true};
-	return 0;
-}
-
-int mp_scan(struct mp_scan *s, const void *data, size_t len, size_t max_bytes, struct err *err)
-{
-	while (!s->started || s->depth > 0) {
-		const uint8_t *next;
-		struct mp_value v;
-		int head;
-
-		if (s->depth > 0 && s->level[s->depth - 1].left == 0) {
-			s->depth--;
-			continue;
-		}
-		if (s->at >= len)
-			return 0;
-		next = (const uint8_t *)data + s->at;
-		head = read_value(next, len - s->at, &v);
-		if (head == 0)
-			return 0;
-		if (head < 0)
-			return refuse_value(*next, err);
-		if (take_element(s, v.type, err) < 0)
-			return -1;
-		s->started = true;
-		s->at += (size_t)head + (v.type == MP_TEXT ? v.text.len : 0);
-		if (s->at > max_bytes)
-			return err_set(err, ERR_INVALID, "a message may have at most %zu bytes",
-				max_bytes);
-		if ((v.type == MP_LIST || v.type == MP_MAP) &&
-			open_container(s, &v, max_bytes, err) < 0)
-			return -1;
-	}
-	return s->at <= len;
-}
+#define ZONE_CHUNK 1000 /* most values are small, and malloc() is fastest up to here */
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-struct mp_value mp_next_any(struct mp_cursor *c)
+void mp_doc_fini(struct mp_doc *doc)
 {
-	struct mp_value v;
-	const int head = read_value(c->at, SIZE_MAX, &v);
-
-	assert(head > 0); /* it was checked */
-	c->at += (size_t)head + (v.type == MP_TEXT ? v.text.len : 0);
-	return v;
+	msgpack_zone_free(doc->zone);
+	*doc = (struct mp_doc){0};
 }
 
-void mp_skip(struct mp_cursor *c)
+static void begin_doc(struct mp_doc *doc)
 {
-	for (uint64_t left = 1; left > 0; left--) {
-		const struct mp_value v = mp_next(c);
-
-		if (v.type == MP_LIST)
-			left += v.count;
-		else if (v.type == MP_MAP)
-			left += (uint64_t)v.count * 2;
-	}
+	mp_doc_fini(doc);
+	doc->zone = msgpack_zone_new(ZONE_CHUNK);
+	if (!doc->zone)
+		out_of_memory();
 }
 
-bool mp_find(struct mp_cursor *c, const char *key)
+/* What is nested too deeply for msgpack-c is null, which no reader takes for a record. */
+const msgpack_object *mp_open(struct mp_doc *doc, const void *data, size_t len)
 {
-	const struct mp_value map = mp_next(c);
+	begin_doc(doc);
+	if (msgpack_unpack(data, len, NULL, doc->zone, &doc->root) <= 0)
+		doc->root.type = MSGPACK_OBJECT_NIL;
+	return &doc->root;
+}
 
-	for (uint32_t i = 0; map.type == MP_MAP && i < map.count; i++) {
-		if (mp_text_is(mp_next(c).text, key))
-			return true;
-		mp_skip(c);
-	}
-	return false;
+ssize_t mp_read(struct mp_doc *doc, const void *data, size_t len, size_t max_bytes, struct err *err)
+{
+	struct mp_scan scan = {0};
+	const int rc = mp_scan(&scan, data, len, max_bytes, err);
+
+	if (rc == 0)
+		return err_set(err, ERR_INVALID, "a message is cut short");
+	return rc < 0 || mp_check(mp_open(doc, data, scan.at), err) < 0 ? -1 : (ssize_t)scan.at;
+}
+
+enum mp_type mp_type(const msgpack_object *value)
+{
+	static const enum mp_type types[] = {
+		[MSGPACK_OBJECT_NIL] = MP_NULL,
+		[MSGPACK_OBJECT_BOOLEAN] = MP_BOOL,
+		[MSGPACK_OBJECT_POSITIVE_INTEGER] = MP_INT,
+		[MSGPACK_OBJECT_NEGATIVE_INTEGER] = MP_INT,
+		[MSGPACK_OBJECT_FLOAT32] = MP_REAL,
+		[MSGPACK_OBJECT_FLOAT64] = MP_REAL,
+		[MSGPACK_OBJECT_STR] = MP_TEXT,
+		[MSGPACK_OBJECT_ARRAY] = MP_LIST,
+		[MSGPACK_OBJECT_MAP] = MP_MAP,
+	};
+
+	return value ? types[value->type] : MP_NULL;
+}
+
+char *mp_strdup(const msgpack_object *value)
+{
+	return mp_type(value) == MP_TEXT ? xmemdup0(mp_text(value).v, value->via.str.size) : NULL;
+}
+
+const msgpack_object *mp_find(const msgpack_object *map, const char *key)
+{
+	for (uint32_t i = 0; mp_type(map) == MP_MAP && i < map->via.map.size; i++)
+		if (mp_text_is(mp_text(&map->via.map.ptr[i].key), key))
+			return &map->via.map.ptr[i].val;
+	return NULL;
 }
 
 static void put_path(struct buf *out, const struct mp_path *at)
@@ -259,7 +91,7 @@ int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at)
 	return path.len ? err_wrap_field(err, "%s", path.data) : -1;
 }
 
-/* --- the second check --------------------------------------------------------------------- */
+/* --- what the scan cannot see ------------------------------------------------------------- */
 
 #define SHOWN_KEY 64 /* bytes of a key that a message repeats */
 #define FEW_KEYS  32 /* comparing each with each is faster than sorting them */
@@ -303,71 +135,55 @@ static int check_unique(struct mp_text *keys, size_t n, const struct mp_path *at
 	return mp_wrap_path(err, "", at);
 }
 
-static int check_value(struct mp_cursor *c, const struct mp_path *at, struct err *err);
+static int check_value(const msgpack_object *v, const struct mp_path *at, struct err *err);
 
-static int check_list(struct mp_cursor *c, uint32_t n, const struct mp_path *at, struct err *err)
+static int check_pair(const msgpack_object_kv *pair, const struct mp_path *at, struct err *err)
 {
-	for (uint32_t i = 0; i < n; i++) {
-		const struct mp_path here = {.up = at, .index = i};
-
-		if (check_value(c, &here, err) < 0)
-			return -1;
-	}
-	return 0;
-}
-
-static int check_pair(
-	struct mp_cursor *c, const struct mp_path *at, struct mp_text *ret_key, struct err *err)
-{
-	const struct mp_text key = mp_next(c).text;
+	const struct mp_text key = mp_text(&pair->key);
 	const struct mp_path here = {.up = at, .key = {key.v, MIN(key.len, SHOWN_KEY)}};
 
 	if (memchr(key.v, '\0', key.len))
 		return refuse(err, at, "a map's key contains a NUL byte");
 	if (!utf8_valid(key.v, key.len))
 		return refuse(err, at, "a map's key is not UTF-8");
-	*ret_key = key;
-	return check_value(c, &here, err);
+	return check_value(&pair->val, &here, err);
 }
 
-static int check_map(struct mp_cursor *c, uint32_t n, const struct mp_path *at, struct err *err)
+static int check_map(const msgpack_object_map *map, const struct mp_path *at, struct err *err)
 {
-	struct mp_text few[FEW_KEYS], *keys = n <= ARRAY_SIZE(few) ? few : xcalloc(n, sizeof(*keys));
+	struct mp_text few[FEW_KEYS], *keys = map->size <= FEW_KEYS ? few : xcalloc(map->size, sizeof(*keys));
 	int r = 0;
 
-	for (uint32_t i = 0; r == 0 && i < n; i++)
-		r = check_pair(c, at, &keys[i], err);
+	for (uint32_t i = 0; r == 0 && i < map->size; i++) {
+		keys[i] = mp_text(&map->ptr[i].key);
+		r = check_pair(&map->ptr[i], at, err);
+	}
 	if (r == 0)
-		r = check_unique(keys, n, at, err);
+		r = check_unique(keys, map->size, at, err);
 	if (keys != few)
 		free(keys);
 	return r;
 }
 
-static int check_value(struct mp_cursor *c, const struct mp_path *at, struct err *err)
+static int check_value(const msgpack_object *v, const struct mp_path *at, struct err *err)
 {
-	const struct mp_value v = mp_next(c);
-	struct mp_text only; /* most maps are attributes, whose one key cannot be there twice */
-
-	if (v.type == MP_TEXT && !utf8_valid(v.text.v, v.text.len))
+	if (mp_type(v) == MP_TEXT && !utf8_valid(mp_text(v).v, v->via.str.size))
 		return refuse(err, at, "a text is not UTF-8");
-	if (v.type == MP_LIST)
-		return check_list(c, v.count, at, err);
-	if (v.type == MP_MAP)
-		return v.count == 1 ? check_pair(c, at, &only, err) : check_map(c, v.count, at, err);
-	return 0;
+	for (uint32_t i = 0; mp_type(v) == MP_LIST && i < v->via.array.size; i++)
+		if (check_value(&v->via.array.ptr[i], &(struct mp_path){.up = at, .index = i}, err) < 0)
+			return -1;
+	if (mp_type(v) != MP_MAP)
+		return 0;
+	/* most maps are attributes, whose one key cannot be there twice */
+	return v->via.map.size == 1 ? check_pair(v->via.map.ptr, at, err) : check_map(&v->via.map, at, err);
 }
 
-int mp_check(const void *data, size_t len, struct err *err)
+int mp_check(const msgpack_object *value, struct err *err)
 {
-	struct mp_cursor c = mp_cursor(data);
-
-	if (check_value(&c, NULL, err) < 0) {
-		str_sanitize(err->message); /* it repeats keys */
-		return -1;
-	}
-	assert(c.at == (const uint8_t *)data + len);
-	return 0;
+	if (check_value(value, NULL, err) == 0)
+		return 0;
+	str_sanitize(err->message); /* it repeats keys */
+	return -1;
 }
 
 /* --- writing ------------------------------------------------------------------------------ */
@@ -404,24 +220,18 @@ void mp_put_int(struct buf *out, int64_t v)
 	(void)msgpack_pack_int64(&pk, v);
 }
 
-static void put_real(struct buf *out, double v)
-{
-	msgpack_packer pk = packer(out);
-
-	(void)msgpack_pack_double(&pk, v);
-}
-
-void mp_put_text_part(struct buf *out, const char *text, size_t len)
-{
-	msgpack_packer pk = packer(out);
-
-	(void)msgpack_pack_str(&pk, len);
-	(void)msgpack_pack_str_body(&pk, text, len);
-}
-
 void mp_put_text(struct buf *out, const char *text)
 {
-	mp_put_text_part(out, text, strlen(text));
+	msgpack_packer pk = packer(out);
+
+	(void)msgpack_pack_str_with_body(&pk, text, strlen(text));
+}
+
+void mp_put(struct buf *out, const msgpack_object *value)
+{
+	msgpack_packer pk = packer(out);
+
+	(void)msgpack_pack_object(&pk, *value);
 }
 
 void mp_put_list(struct buf *out, size_t elements)
@@ -440,67 +250,83 @@ void mp_put_map(struct buf *out, size_t pairs)
 
 /* --- trees -------------------------------------------------------------------------------- */
 
-static json_t *array_of(struct mp_cursor *c, uint32_t n)
+json_t *mp_tree(const msgpack_object *v)
 {
-	json_t *array = json_array();
+	json_t *tree;
 
-	for (uint32_t i = 0; i < n; i++)
-		(void)json_array_append_new(array, mp_tree(c));
-	return array;
-}
-
-static json_t *object_of(struct mp_cursor *c, uint32_t n)
-{
-	json_t *object = json_object();
-
-	for (uint32_t i = 0; i < n; i++) {
-		const struct mp_text key = mp_next(c).text;
-
-		(void)json_object_setn_new_nocheck(object, key.v, key.len, mp_tree(c));
-	}
-	return object;
-}
-
-json_t *mp_tree(struct mp_cursor *c)
-{
-	const struct mp_value v = mp_next(c);
-
-	switch (v.type) {
-	case MP_BOOL: return json_boolean(v.truth);
-	case MP_INT: return json_integer(v.number);
-	case MP_REAL: return json_real(v.real);
-	case MP_TEXT: return json_stringn(v.text.v, v.text.len);
-	case MP_LIST: return array_of(c, v.count);
-	case MP_MAP: return object_of(c, v.count);
+	switch (mp_type(v)) {
+	case MP_BOOL: return json_boolean(v->via.boolean);
+	case MP_INT: return json_integer(v->via.i64);
+	case MP_REAL: return json_real(v->via.f64);
+	case MP_TEXT: return json_stringn(mp_text(v).v, v->via.str.size);
+	case MP_LIST:
+		tree = json_array();
+		ARRAY_FOR_EACH (const msgpack_object, each, v->via.array.ptr, v->via.array.size)
+			(void)json_array_append_new(tree, mp_tree(each));
+		return tree;
+	case MP_MAP:
+		tree = json_object();
+		ARRAY_FOR_EACH (const msgpack_object_kv, pair, v->via.map.ptr, v->via.map.size)
+			(void)json_object_setn_new_nocheck(
+				tree, mp_text(&pair->key).v, pair->key.via.str.size, mp_tree(&pair->val));
+		return tree;
 	case MP_NULL:
 	case MP_INVALID:
 	default: return json_null();
 	}
 }
 
+static void *zone_array(msgpack_zone *zone, size_t n, size_t size)
+{
+	void *array = msgpack_zone_malloc(zone, MAX(n, 1u) * size);
+
+	if (!array)
+		out_of_memory();
+	return array;
+}
+
+static msgpack_object text_object(const char *text, size_t len)
+{
+	return (msgpack_object){MSGPACK_OBJECT_STR, {.str = {(uint32_t)len, text}}};
+}
+
+static msgpack_object object_of(msgpack_zone *zone, const json_t *tree)
+{
+	msgpack_object o = {MSGPACK_OBJECT_NIL, {.map = {0}}};
+
+	if (json_is_string(tree))
+		return text_object(json_string_value(tree), json_string_length(tree));
+	if (json_is_boolean(tree))
+		return (msgpack_object){MSGPACK_OBJECT_BOOLEAN, {.boolean = json_is_true(tree)}};
+	if (json_is_real(tree))
+		return (msgpack_object){MSGPACK_OBJECT_FLOAT64, {.f64 = json_real_value(tree)}};
+	if (json_is_integer(tree))
+		return (msgpack_object){json_integer_value(tree) < 0 ? MSGPACK_OBJECT_NEGATIVE_INTEGER : MSGPACK_OBJECT_POSITIVE_INTEGER,
+			{.i64 = json_integer_value(tree)}};
+	if (json_is_array(tree)) {
+		o.type = MSGPACK_OBJECT_ARRAY;
+		o.via.array = (msgpack_object_array){0, zone_array(zone, json_array_size(tree), sizeof(o))};
+		JSON_FOR_EACH (value, tree)
+			o.via.array.ptr[o.via.array.size++] = object_of(zone, value);
+	} else if (json_is_object(tree)) {
+		o.type = MSGPACK_OBJECT_MAP;
+		o.via.map.ptr = zone_array(zone, json_object_size(tree), sizeof(msgpack_object_kv));
+		JSON_FOR_EACH_MEMBER (key, value, tree)
+			o.via.map.ptr[o.via.map.size++] = (msgpack_object_kv){text_object(key, strlen(key)), object_of(zone, value)};
+	}
+	return o;
+}
+
+const msgpack_object *mp_of_tree(struct mp_doc *doc, const json_t *tree)
+{
+	begin_doc(doc);
+	doc->root = object_of(doc->zone, tree);
+	return &doc->root;
+}
+
 void mp_encode(const json_t *tree, struct buf *out)
 {
-	switch (json_typeof(tree)) {
-	case JSON_OBJECT:
-		mp_put_map(out, json_object_size(tree));
-		JSON_FOR_EACH_MEMBER (key, value, tree) {
-			mp_put_text(out, key);
-			mp_encode(value, out);
-		}
-		break;
-	case JSON_ARRAY:
-		mp_put_list(out, json_array_size(tree));
-		JSON_FOR_EACH (value, tree)
-			mp_encode(value, out);
-		break;
-	case JSON_STRING:
-		mp_put_text_part(out, json_string_value(tree), json_string_length(tree));
-		break;
-	case JSON_INTEGER: mp_put_int(out, json_integer_value(tree)); break;
-	case JSON_REAL: put_real(out, json_real_value(tree)); break;
-	case JSON_TRUE: mp_put_bool(out, true); break;
-	case JSON_FALSE: mp_put_bool(out, false); break;
-	case JSON_NULL:
-	default: mp_put_null(out); break;
-	}
+	cleanup_mp_doc struct mp_doc doc = {0};
+
+	mp_put(out, mp_of_tree(&doc, tree));
 }

@@ -2,39 +2,31 @@
 #pragma once
 
 /*
- * MessagePack, with checks of untrusted input.
+ * MessagePack by msgpack-c, with checks of untrusted input.
  *
- * Input from a peer is checked twice. mp_scan() applies limits while a message arrives, and
- * continues where it stopped, so a header that announces gigabytes costs nothing. mp_check()
- * checks the complete message. The functions that read accept only bytes that have passed both
- * checks, and cannot fail.
- *
- * Source: the MessagePack specification (github.com/msgpack/msgpack, spec.md).
+ * msgpack-c reserves memory for all elements that a header announces. So mp_scan() applies limits
+ * while a message arrives, and only then is it unpacked. It lets through what JSON can express.
  */
 
 #include <jansson.h>
+#include <msgpack.h>
+#include <stdalign.h>
 #include <string.h>
 
 #include "common/base/err.h"
 #include "common/base/util.h"
 
 #define MP_MAX_DEPTH    16
-/* Limit of elements in one message, which bounds the time to process it. The largest valid message,
- * with 16384 allocations, is within it. */
+/* Limit of elements in one message, which bounds the time and memory to process it: 24 bytes each. The largest
+ * valid message, with 16384 allocations, is within it. */
 #define MP_MAX_ELEMENTS (1u << 20)
 
-/* --- checks ------------------------------------------------------------------------------- */
+/* --- reading ------------------------------------------------------------------------------ */
 
 /* The state of a scan. Zero it before each message. */
 struct mp_scan {
-	size_t at;       /* offset of the next header; may lie beyond what has arrived */
-	size_t elements; /* seen so far */
-	unsigned depth;
-	struct mp_level {
-		uint32_t left; /* elements still to come at this level */
-		bool map, key; /* in a map; and the next one is a key */
-	} level[MP_MAX_DEPTH];
-	bool started;
+	size_t at; /* how far it has come */
+	alignas(size_t) unsigned char parser[64 + 24 * MP_MAX_DEPTH];
 };
 
 /* Continues the scan of a message of which len bytes have arrived. Returns 1 if it is complete;
@@ -42,73 +34,45 @@ struct mp_scan {
 int mp_scan(
 	struct mp_scan *scan, const void *data, size_t len, size_t max_bytes, struct err *err);
 
-/* Checks a complete message that mp_scan() has accepted. Refuses text that is not UTF-8, and a map
- * with a duplicate key or with a NUL in a key. err has the place: "devices[3].name: ...". A sender
- * checks its own messages in the same way. */
-int mp_check(const void *data, size_t len, struct err *err);
+/* An unpacked value, whose texts point into its bytes. Zero it first. */
+struct mp_doc {
+	msgpack_object root;
+	msgpack_zone *zone;
+};
+void mp_doc_fini(struct mp_doc *doc);
+#define cleanup_mp_doc __attribute__((cleanup(mp_doc_fini)))
 
-/* --- reading ------------------------------------------------------------------------------ */
+/* Unpacks bytes that mp_scan() has accepted, or that this process has written. Returns &doc->root. */
+const msgpack_object *mp_open(struct mp_doc *doc, const void *data, size_t len);
+/* Refuses text that is not UTF-8, and a map with a duplicate key or with a NUL in a key. err has
+ * the place: "devices[3].name: ...". */
+int mp_check(const msgpack_object *value, struct err *err);
+/* Scans, opens and checks the first value of these bytes. Returns its length, or -1. */
+ssize_t mp_read(struct mp_doc *doc, const void *data, size_t len, size_t max_bytes, struct err *err);
 
 enum mp_type { MP_INVALID, MP_NULL, MP_BOOL, MP_INT, MP_REAL, MP_TEXT, MP_LIST, MP_MAP };
+/* MP_NULL for NULL. An MP_INT is in via.i64. */
+enum mp_type mp_type(const msgpack_object *value);
 
-struct mp_value {
-	enum mp_type type;
-	union {
-		bool truth;
-		int64_t number;
-		double real;
-		struct mp_text {
-			const char *v; /* borrowed, without a NUL at the end */
-			size_t len;
-		} text;
-		uint32_t count; /* number of elements of a list or pairs of a map, which follow */
-	};
+struct mp_text {
+	const char *v; /* borrowed, without a NUL at the end */
+	size_t len;
 };
+
+static inline struct mp_text mp_text(const msgpack_object *text)
+{
+	return (struct mp_text){text->via.str.size ? text->via.str.ptr : "", text->via.str.size};
+}
 
 static inline bool mp_text_is(struct mp_text a, const char *b)
 {
 	return strlen(b) == a.len && memcmp(a.v, b, a.len) == 0;
 }
 
-/* The position of a reader. A copy of it is a bookmark. */
-struct mp_cursor {
-	const uint8_t *at;
-};
-
-static inline struct mp_cursor mp_cursor(const void *data)
-{
-	return (struct mp_cursor){data};
-}
-
-/* For mp_next(). */
-struct mp_value mp_next_any(struct mp_cursor *c);
-/* Reads the next value. The elements of a list or map follow it, keys and values of a map
- * alternately. */
-static inline struct mp_value mp_next(struct mp_cursor *c)
-{
-	const uint8_t *const p = c->at;
-
-	/* most values are short texts and small maps */
-	if ((*p & 0xe0) == 0xa0) {
-		c->at += 1 + (*p & 0x1f);
-		return (struct mp_value){.type = MP_TEXT, .text = {(const char *)p + 1, *p & 0x1f}};
-	}
-	if ((*p & 0xf0) == 0x80) {
-		c->at++;
-		return (struct mp_value){.type = MP_MAP, .count = *p & 0x0f};
-	}
-	return mp_next_any(c);
-}
-/* Whether the next value is null. */
-static inline bool mp_is_null(struct mp_cursor c)
-{
-	return *c.at == 0xc0;
-}
-/* Skips one value with all its elements. */
-void mp_skip(struct mp_cursor *c);
-/* If the next value is a map, moves to the value of this key. Returns false if there is none; the
- * cursor is then invalid. */
-bool mp_find(struct mp_cursor *c, const char *key);
+/* The caller's copy; NULL if the value is no text. */
+char *mp_strdup(const msgpack_object *value);
+/* NULL if the value is NULL, no map, or lacks the key. */
+const msgpack_object *mp_find(const msgpack_object *map, const char *key);
 
 /* The path from the outermost value to one inside it, innermost step first: a chain on the stack,
  * which is converted to text only for an error. NULL: the outermost value. */
@@ -127,20 +91,14 @@ void mp_put_null(struct buf *out);
 void mp_put_bool(struct buf *out, bool v);
 void mp_put_int(struct buf *out, int64_t v);
 void mp_put_text(struct buf *out, const char *text);
-void mp_put_text_part(struct buf *out, const char *text, size_t len);
+void mp_put(struct buf *out, const msgpack_object *value);
 void mp_put_list(struct buf *out, size_t elements);
 void mp_put_map(struct buf *out, size_t pairs);
 
 /* --- trees -------------------------------------------------------------------------------- */
 
-/* Converts the next value to a tree, which the caller releases. Texts that are not UTF-8 are
- * omitted. */
-json_t *mp_tree(struct mp_cursor *c);
+/* A new tree, which the caller releases. Texts that are not UTF-8 are omitted. */
+json_t *mp_tree(const msgpack_object *value);
+/* The reverse. The texts are the tree's. Returns &doc->root. */
+const msgpack_object *mp_of_tree(struct mp_doc *doc, const json_t *tree);
 void mp_encode(const json_t *tree, struct buf *out);
-
-/* mp_json.c: appends the next value to out as compact JSON text. Texts that are not UTF-8 become
- * null. */
-void mp_put_json(struct mp_cursor *c, struct buf *out);
-/* The reverse, into an empty out, whose bytes then have passed both checks. Returns false for all but the usual results of
- * mp_put_json(): for white space, an escape, a fraction or a mistake. Jansson reads those, but takes three times as long. */
-bool mp_from_compact_json(const char *text, size_t len, struct buf *out);

@@ -41,14 +41,16 @@ struct packed *packed_copy(const struct packed *p)
 	return p ? packed_of_bytes(p->bytes, p->len) : NULL;
 }
 
+const msgpack_object *packed_unpack(struct mp_doc *doc, const struct packed *p)
+{
+	return p ? mp_open(doc, p->bytes, p->len) : NULL;
+}
+
 json_t *packed_open(const struct packed *p)
 {
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
-	if (!p)
-		return NULL;
-	c = mp_cursor(p->bytes);
-	return mp_tree(&c);
+	return p ? mp_tree(packed_unpack(&doc, p)) : NULL;
 }
 
 /* Members may be in another order, and a peer may have encoded a value in more bytes than it needs. */
@@ -67,50 +69,23 @@ bool packed_equal(const struct packed *a, const struct packed *b)
 
 char *packed_text(const struct packed *p, const char *outer, const char *inner)
 {
-	struct mp_cursor c;
-	struct mp_value v;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
-	if (!p)
-		return NULL;
-	c = mp_cursor(p->bytes);
-	if (!mp_find(&c, outer) || !mp_find(&c, inner))
-		return NULL;
-	v = mp_next(&c);
-	return v.type == MP_TEXT ? xmemdup0(v.text.v, v.text.len) : NULL;
+	return mp_strdup(mp_find(mp_find(packed_unpack(&doc, p), outer), inner));
+}
+
+int64_t packed_int(const struct packed *p, const char *outer, const char *inner)
+{
+	cleanup_mp_doc struct mp_doc doc = {0};
+	const msgpack_object *number = mp_find(mp_find(packed_unpack(&doc, p), outer), inner);
+
+	return mp_type(number) == MP_INT ? number->via.i64 : -1;
 }
 
 size_t packed_size(const struct packed *p)
 {
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
+	const msgpack_object *map = packed_unpack(&doc, p);
 
-	if (!p)
-		return 0;
-	c = mp_cursor(p->bytes);
-	return mp_next(&c).count;
-}
-
-static unsigned depth_of(struct mp_cursor *c)
-{
-	struct mp_value v = mp_next(c);
-	uint64_t elements = v.type == MP_MAP ? (uint64_t)v.count * 2 : v.count;
-	unsigned deepest = 0;
-
-	if (v.type != MP_MAP && v.type != MP_LIST)
-		return 0;
-	for (uint64_t i = 0; i < elements; i++) {
-		unsigned depth = depth_of(c);
-
-		deepest = MAX(deepest, depth);
-	}
-	return deepest + 1;
-}
-
-unsigned packed_depth(const struct packed *p)
-{
-	struct mp_cursor c;
-
-	if (!p)
-		return 0;
-	c = mp_cursor(p->bytes);
-	return depth_of(&c);
+	return mp_type(map) == MP_MAP ? map->via.map.size : 0;
 }

@@ -27,6 +27,10 @@ struct packed *packed_take(json_t *object) __attribute__((malloc));
 /* From a MessagePack map that mp_check() has accepted. */
 struct packed *packed_of_bytes(const void *bytes, size_t len) __attribute__((malloc));
 struct packed *packed_copy(const struct packed *p) __attribute__((malloc));
+struct mp_doc;
+struct msgpack_object;
+/* As mp_open(); NULL for NULL. */
+const struct msgpack_object *packed_unpack(struct mp_doc *doc, const struct packed *p);
 /* A new tree, which the caller releases; NULL for NULL. */
 json_t *packed_open(const struct packed *p);
 
@@ -35,7 +39,7 @@ json_t *packed_open(const struct packed *p);
 bool packed_equal(const struct packed *a, const struct packed *b);
 /* A copy of the text in member `inner` of member `outer`; NULL if there is none. */
 char *packed_text(const struct packed *p, const char *outer, const char *inner);
+/* The same for a number; -1 if there is none. */
+int64_t packed_int(const struct packed *p, const char *outer, const char *inner);
 /* The number of members; 0 for NULL. */
 size_t packed_size(const struct packed *p);
-/* The number of nested levels: 1 without objects or lists in it, 0 for NULL. */
-unsigned packed_depth(const struct packed *p);

@@ -265,10 +265,9 @@ json_t *rec_encode(const struct rec_desc *desc, const void *rec);
 /* The same as a packed object, usually without a tree in between. Both omit texts that are not UTF-8, as names of links may be. */
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec);
 
-struct mp_cursor;
-/* The same from and to MessagePack. from is at bytes that mp_check() passed, and behind them
- * afterwards; unknown fields are ignored. */
-int rec_unpack(const struct rec_desc *desc, struct mp_cursor *from, void *rec, struct err *err);
+/* The same from and to MessagePack. from has passed mp_check(); unknown fields are ignored. */
+int rec_unpack(const struct rec_desc *desc, const struct msgpack_object *from, void *rec, struct err *err);
+int rec_from_packed(const struct rec_desc *desc, const struct packed *from, void *rec, struct err *err);
 /* Appends to it. */
 void rec_pack(const struct rec_desc *desc, const void *rec, struct buf *to);
 /* Deep copy; *to is overwritten, not freed. */

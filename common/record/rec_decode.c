@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
- * Records from MessagePack, driven by their tables. There is one decoder, and it reads bytes; a tree
- * is turned into bytes first, which takes less time than to look up each field in it.
+ * Records from MessagePack, driven by their tables. There is one decoder, and it reads msgpack-c's
+ * objects. A tree of Jansson is turned into those first.
  *
  * A map's members come in any order. They are looked through once, to find out where each field's
  * value is, and then the fields are read in the order of their table. The writer mostly has the same
@@ -21,7 +21,7 @@
 struct decoder {
 	enum rec_mode mode;
 	const char *root;
-	const json_t *tree; /* that the bytes were made of, or NULL */
+	const json_t *tree; /* that the objects were made of, or NULL */
 	const struct rec_source *source;
 	struct err *err;
 	const struct rec_desc *top; /* of the whole tree */
@@ -101,18 +101,16 @@ static const char *const type_names[] = {
 
 #define DIGITS_SIZE 24
 
-/* The next value, as the type that the field has if it is a number that can stand for one. */
-static struct mp_value next_value(const struct decoder *d, const struct rec_field *f, enum rec_type type,
-	struct mp_cursor *c, char digits[static DIGITS_SIZE])
+/* The value, as the type that the field has if it is a number that can stand for one. */
+static msgpack_object coerce(const struct decoder *d, const struct rec_field *f, enum rec_type type,
+	msgpack_object v, char digits[static DIGITS_SIZE])
 {
-	struct mp_value v = mp_next(c);
+	if (d->tree && mp_type(&v) == MP_REAL && is_whole_number(v.via.f64))
+		v = (msgpack_object){MSGPACK_OBJECT_NEGATIVE_INTEGER, {.i64 = (int64_t)v.via.f64}};
+	if (f->flags & REC_NUMERIC && type == REC_TYPE_STR && mp_type(&v) == MP_INT) {
+		const int len = snprintf(digits, DIGITS_SIZE, "%" PRId64, v.via.i64);
 
-	if (d->tree && v.type == MP_REAL && is_whole_number(v.real))
-		v = (struct mp_value){.type = MP_INT, .number = (int64_t)v.real};
-	if (f->flags & REC_NUMERIC && type == REC_TYPE_STR && v.type == MP_INT) {
-		const int len = snprintf(digits, DIGITS_SIZE, "%" PRId64, v.number);
-
-		v = (struct mp_value){.type = MP_TEXT, .text = {digits, (size_t)len}};
+		v = (msgpack_object){MSGPACK_OBJECT_STR, {.str = {(uint32_t)len, digits}}};
 	}
 	return v;
 }
@@ -186,16 +184,16 @@ static int decode_int(const struct decoder *d, const struct mp_path *at,
 }
 
 static int refuse_name(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, const struct mp_value *v)
+	const struct rec_field *f, const msgpack_object *v)
 {
 	cleanup_buf struct buf names = BUF_INIT;
 
 	for (size_t i = 0; f->names[i]; i++)
 		buf_printf(&names, "%s%s", i ? ", " : "", f->names[i]);
-	if (v->type != MP_TEXT)
-		return fail(d, at, "must be one of %s, not %s", names.data, type_names[v->type]);
+	if (mp_type(v) != MP_TEXT)
+		return fail(d, at, "must be one of %s, not %s", names.data, type_names[mp_type(v)]);
 	(void)err_set(d->err, ERR_INVALID, "must be one of %s, not \"%.*s\"", names.data,
-		(int)MIN(v->text.len, 64), v->text.v);
+		(int)MIN(v->via.str.size, 64), mp_text(v).v);
 	str_sanitize(d->err->message); /* what is cut may have been in a character */
 	return fail_at(d, at);
 }
@@ -209,11 +207,11 @@ static bool is_name(const struct decoder *d, struct mp_text text, const char *na
 }
 
 static int decode_enum(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, const struct mp_value *v, void *to)
+	const struct rec_field *f, const msgpack_object *v, void *to)
 {
 	struct raw_enum found = {0, true};
 
-	while (f->names[found.v] && !is_name(d, v->text, f->names[found.v]))
+	while (f->names[found.v] && !is_name(d, mp_text(v), f->names[found.v]))
 		found.v++;
 	if (!f->names[found.v])
 		return refuse_name(d, at, f, v);
@@ -221,30 +219,44 @@ static int decode_enum(const struct decoder *d, const struct mp_path *at,
 	return 0;
 }
 
-static int decode_packed(
-	const struct decoder *d, const struct mp_path *at, struct mp_cursor begin, void *to)
+static unsigned depth_of(const msgpack_object *v)
 {
-	struct mp_cursor end = begin;
-	struct packed *packed;
+	unsigned deepest = 0;
 
-	mp_skip(&end);
-	packed = packed_of_bytes(begin.at, (size_t)(end.at - begin.at));
-	ptr_store(to, packed);
-	if (packed->len > REC_MAX_PACKED)
-		return fail(d, at, "takes %u bytes, at most %d are allowed", packed->len,
-			REC_MAX_PACKED);
-	if (packed_depth(packed) > REC_MAX_PACKED_DEPTH)
+	for (uint32_t i = 0; mp_type(v) == MP_LIST && i < v->via.array.size; i++) {
+		const unsigned depth = depth_of(&v->via.array.ptr[i]);
+
+		deepest = MAX(deepest, depth);
+	}
+	for (uint32_t i = 0; mp_type(v) == MP_MAP && i < v->via.map.size; i++) {
+		const unsigned depth = depth_of(&v->via.map.ptr[i].val);
+
+		deepest = MAX(deepest, depth);
+	}
+	return deepest + (mp_type(v) == MP_LIST || mp_type(v) == MP_MAP);
+}
+
+static int decode_packed(
+	const struct decoder *d, const struct mp_path *at, const msgpack_object *v, void *to)
+{
+	cleanup_buf struct buf bytes = BUF_INIT;
+
+	mp_put(&bytes, v);
+	if (bytes.len > REC_MAX_PACKED)
+		return fail(d, at, "takes %zu bytes, at most %d are allowed", bytes.len, REC_MAX_PACKED);
+	if (depth_of(v) > REC_MAX_PACKED_DEPTH)
 		return fail(d, at, "is nested deeper than %d levels", REC_MAX_PACKED_DEPTH);
+	ptr_store(to, packed_of_bytes(bytes.data, bytes.len));
 	return 0;
 }
 
 /* The node itself where there is one: its line is known. */
 static int decode_tree(
-	const struct decoder *d, const struct mp_path *at, struct mp_cursor begin, void *to)
+	const struct decoder *d, const struct mp_path *at, const msgpack_object *v, void *to)
 {
 	json_t *node = node_at(d->tree, at);
 
-	ptr_store(to, node ? json_incref(node) : mp_tree(&begin));
+	ptr_store(to, node ? json_incref(node) : mp_tree(v));
 	return 0;
 }
 
@@ -282,20 +294,20 @@ static bool takes_text(const struct decoder *d, const struct rec_field *f, const
 }
 
 /* The same for a number or boolean in quotes. Its spelling is lost, so the usual ones are tried. */
-static bool takes_quoted(const struct decoder *d, const struct rec_field *f, const struct mp_value *v)
+static bool takes_quoted(const struct decoder *d, const struct rec_field *f, const msgpack_object *v)
 {
 	char digits[DIGITS_SIZE];
 
-	if (v->type == MP_BOOL) {
-		for (size_t i = v->truth; i < ARRAY_SIZE(booleans); i += 2)
+	if (mp_type(v) == MP_BOOL) {
+		for (size_t i = v->via.boolean; i < ARRAY_SIZE(booleans); i += 2)
 			if (takes_text(d, f, booleans[i]))
 				return true;
 		return false;
 	}
-	if (v->type == MP_INT)
-		(void)snprintf(digits, sizeof(digits), "%" PRId64, v->number);
+	if (mp_type(v) == MP_INT)
+		(void)snprintf(digits, sizeof(digits), "%" PRId64, v->via.i64);
 	else
-		(void)snprintf(digits, sizeof(digits), "%.15g", v->real);
+		(void)snprintf(digits, sizeof(digits), "%.15g", v->via.f64);
 	return takes_text(d, f, digits);
 }
 
@@ -318,22 +330,22 @@ static void put_field_names(struct buf *to, const struct rec_desc *desc)
 
 /* YAML decides the type of a value by its quotes. Advice is given only if it leads to a valid value. */
 static int refuse_type(const struct decoder *d, const struct mp_path *at, const struct rec_field *f,
-	enum rec_type type, const struct mp_value *v)
+	enum rec_type type, const msgpack_object *v)
 {
-	const bool is_single = v->type != MP_LIST && v->type != MP_MAP && v->type != MP_NULL;
+	const bool is_single = mp_type(v) != MP_LIST && mp_type(v) != MP_MAP && mp_type(v) != MP_NULL;
 	cleanup_buf struct buf advice = BUF_INIT;
 
 	if (type == REC_TYPE_ENUM)
 		return refuse_name(d, at, f, v);
-	if (type == REC_TYPE_INT && v->type == MP_REAL)
-		return fail(d, at, "must be a whole number, not %.15g", v->real);
+	if (type == REC_TYPE_INT && mp_type(v) == MP_REAL)
+		return fail(d, at, "must be a whole number, not %.15g", v->via.f64);
 	if (type == REC_TYPE_STR && is_single && !takes_quoted(d, f, v))
 		return fail_at(d, at);
 	if (type == REC_TYPE_STR && is_single) {
 		/* as a sysctl's value, "true" would be refused only by the kernel */
-		buf_puts(&advice, f->flags & REC_NUMERIC && v->type == MP_BOOL ? ": write a number, like 1 or 0"
+		buf_puts(&advice, f->flags & REC_NUMERIC && mp_type(v) == MP_BOOL ? ": write a number, like 1 or 0"
 									       : ": put it in quotes");
-	} else if (v->type == MP_TEXT && takes_unquoted(f, type, v->text)) {
+	} else if (mp_type(v) == MP_TEXT && takes_unquoted(f, type, mp_text(v))) {
 		buf_puts(&advice, ": write it without quotes");
 	} else if (type == REC_TYPE_INT && is_single) {
 		buf_printf(&advice, ": the range is %" PRId64 "..%" PRId64, f->min, f->max);
@@ -344,77 +356,66 @@ static int refuse_type(const struct decoder *d, const struct mp_path *at, const 
 	} else if (f->sub && f->sub->n_fields > 0 && is_single) {
 		buf_printf(&advice, ": %s has the fields ", type == REC_TYPE_LIST ? "each element" : "it");
 		put_field_names(&advice, f->sub);
-		if (v->type == MP_BOOL && f->type == REC_TYPE_SUB && f->name)
+		if (mp_type(v) == MP_BOOL && f->type == REC_TYPE_SUB && f->name)
 			buf_printf(&advice, "; to set none of them, write \"%s: {}\"", f->name);
 	}
-	return fail(d, at, "must be %s, not %s%s", expected[type].name, type_names[v->type],
+	return fail(d, at, "must be %s, not %s%s", expected[type].name, type_names[mp_type(v)],
 		advice.data ? advice.data : "");
 }
 
 /* type: that of the field, or of its elements. */
 static int check_type(const struct decoder *d, const struct mp_path *at, const struct rec_field *f,
-	enum rec_type type, const struct mp_value *v)
+	enum rec_type type, const msgpack_object *v)
 {
-	return type == REC_TYPE_TREE || v->type == expected[type].type ? 0 : refuse_type(d, at, f, type, v);
+	return type == REC_TYPE_TREE || mp_type(v) == expected[type].type ? 0 : refuse_type(d, at, f, type, v);
 }
 
 /* --- lists and maps ----------------------------------------------------------------------- */
 
 static int decode_record(const struct decoder *d, const struct mp_path *at,
-	const struct rec_desc *desc, struct mp_cursor *c, void *rec);
+	const struct rec_desc *desc, const msgpack_object *map, void *rec);
 
-/* The next value, a text in a list or map of them. */
+/* A text in a list or map of them. */
 static int decode_text_in(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_cursor *c, char **ret)
+	const struct rec_field *f, const msgpack_object *value, char **ret)
 {
 	char digits[DIGITS_SIZE];
-	const struct mp_value v = next_value(d, f, REC_TYPE_STR, c, digits);
+	const msgpack_object v = coerce(d, f, REC_TYPE_STR, *value, digits);
 
 	if (check_type(d, at, f, REC_TYPE_STR, &v) < 0)
 		return -1;
-	return decode_text(d, at, f, v.text, REC_MAX_TEXT, ret);
-}
-
-static int decode_switch(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_cursor *c, char **ret)
-{
-	const struct mp_value v = mp_next(c);
-
-	if (check_type(d, at, f, REC_TYPE_BOOL, &v) < 0)
-		return -1;
-	*ret = xstrdup(v.truth ? REC_ON : REC_OFF);
-	return 0;
+	return decode_text(d, at, f, mp_text(&v), REC_MAX_TEXT, ret);
 }
 
 static int decode_pair(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_cursor *c, struct strmap_entry *ret)
+	const struct rec_field *f, const msgpack_object_kv *pair, struct strmap_entry *ret)
 {
 	const struct rec_field any = {.flags = f->flags & REC_NUMERIC}; /* the rest of f is about the key */
-	const struct mp_path here = {.up = at, .key = mp_next(c).text};
+	const struct mp_path here = {.up = at, .key = mp_text(&pair->key)};
 
 	if (decode_text(d, &here, f, here.key, REC_MAX_TEXT, &ret->key) < 0)
 		return -1;
-	if (f->type == REC_TYPE_SWITCHES)
-		return decode_switch(d, &here, f, c, &ret->value);
-	return decode_text_in(d, &here, &any, c, &ret->value);
+	if (f->type != REC_TYPE_SWITCHES)
+		return decode_text_in(d, &here, &any, &pair->val, &ret->value);
+	if (check_type(d, &here, f, REC_TYPE_BOOL, &pair->val) < 0)
+		return -1;
+	ret->value = xstrdup(pair->val.via.boolean ? REC_ON : REC_OFF);
+	return 0;
 }
 
 /* An element that may be a text. */
 static int decode_short(const struct decoder *d, const struct mp_path *at,
-	const struct rec_desc *desc, struct mp_cursor *c, void *rec)
+	const struct rec_desc *desc, const msgpack_object *v, void *rec)
 {
-	struct mp_cursor next = *c;
-	const struct mp_value v = mp_next(&next);
-
-	if (v.type != MP_TEXT)
-		return decode_record(d, at, desc, c, rec);
-	*c = next;
-	return decode_text_field(d, at, rec_field_at(desc, 0), v.text, member(rec, rec_field_at(desc, 0)));
+	if (mp_type(v) != MP_TEXT)
+		return decode_record(d, at, desc, v, rec);
+	return decode_text_field(d, at, rec_field_at(desc, 0), mp_text(v), member(rec, rec_field_at(desc, 0)));
 }
 
 static int decode_elements(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, uint32_t n, struct mp_cursor *c, void *to)
+	const struct rec_field *f, const msgpack_object *v, void *to)
 {
+	const uint32_t n = rec_is_map(f) ? v->via.map.size : v->via.array.size;
 	const size_t max = bound(f, REC_MAX_ITEMS);
 	struct raw_list l = {0};
 	int r = 0;
@@ -427,25 +428,18 @@ static int decode_elements(const struct decoder *d, const struct mp_path *at,
 		return 0;
 	l.v = xcalloc(MAX(n, 1), elements_desc(f)->size);
 	while ((r == 0 || collects(d)) && l.n < n) {
-		struct mp_cursor next = *c;
 		const struct mp_path here = {.up = at, .index = l.n};
 		/* counted before it is decoded: half an element is freed with the rest */
 		void *one = element(l, elements_desc(f), l.n++);
 
 		if (f->flags & REC_SHORT)
-			r |= decode_short(d, &here, f->sub, c, one);
+			r |= decode_short(d, &here, f->sub, &v->via.array.ptr[here.index], one);
 		else if (f->type == REC_TYPE_LIST)
-			r |= decode_record(d, &here, f->sub, c, one);
+			r |= decode_record(d, &here, f->sub, &v->via.array.ptr[here.index], one);
 		else if (rec_is_map(f))
-			r |= decode_pair(d, at, f, c, one);
+			r |= decode_pair(d, at, f, &v->via.map.ptr[here.index], one);
 		else
-			r |= decode_text_in(d, &here, f, c, one);
-		if (r < 0) { /* c may be anywhere in the element */
-			if (rec_is_map(f))
-				mp_skip(&next);
-			mp_skip(&next);
-			*c = next;
-		}
+			r |= decode_text_in(d, &here, f, &v->via.array.ptr[here.index], one);
 	}
 	memcpy(to, &l, sizeof(l));
 	return r;
@@ -454,32 +448,31 @@ static int decode_elements(const struct decoder *d, const struct mp_path *at,
 /* --- records ------------------------------------------------------------------------------ */
 
 static int decode_field(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_cursor c, void *to)
+	const struct rec_field *f, const msgpack_object *value, void *to)
 {
-	struct mp_cursor begin = c;
 	char digits[DIGITS_SIZE];
-	const struct mp_value v = next_value(d, f, f->type, &c, digits);
+	const msgpack_object v = coerce(d, f, f->type, *value, digits);
 
 	if (check_type(d, at, f, f->type == REC_TYPE_IP ? REC_TYPE_STR : f->type, &v) < 0)
 		return -1;
 	switch (f->type) {
 	case REC_TYPE_STR:
-	case REC_TYPE_IP: return decode_text_field(d, at, f, v.text, to);
-	case REC_TYPE_INT: return decode_int(d, at, f, v.number, to);
+	case REC_TYPE_IP: return decode_text_field(d, at, f, mp_text(&v), to);
+	case REC_TYPE_INT: return decode_int(d, at, f, v.via.i64, to);
 	case REC_TYPE_BOOL:
-		*(struct rec_bool *)to = (struct rec_bool){.v = v.truth, .set = true};
+		*(struct rec_bool *)to = (struct rec_bool){.v = v.via.boolean, .set = true};
 		return 0;
 	case REC_TYPE_ENUM: return decode_enum(d, at, f, &v, to);
 	case REC_TYPE_TREE:
-	case REC_TYPE_OBJECT: return decode_tree(d, at, begin, to);
-	case REC_TYPE_PACKED: return decode_packed(d, at, begin, to);
+	case REC_TYPE_OBJECT: return decode_tree(d, at, value, to);
+	case REC_TYPE_PACKED: return decode_packed(d, at, value, to);
 	case REC_TYPE_SUB:
 		ptr_store(to, xcalloc(1, f->sub->size));
-		return decode_record(d, at, f->sub, &begin, ptr_load(to));
+		return decode_record(d, at, f->sub, value, ptr_load(to));
 	case REC_TYPE_STRLIST:
 	case REC_TYPE_STRMAP:
 	case REC_TYPE_SWITCHES:
-	case REC_TYPE_LIST: return decode_elements(d, at, f, v.count, &c, to);
+	case REC_TYPE_LIST: return decode_elements(d, at, f, value, to);
 	}
 	abort(); /* every type is above */
 }
@@ -589,48 +582,46 @@ static int refuse_unknown(
 	return fail(d, at, "is not a field of %s; these are: %s", desc->name, names.data ? names.data : "none");
 }
 
-/* Whether one of the next pairs has the same name in another case. */
+/* Whether one of the pairs behind this one has the same name in another case. */
 static int refuse_twin(
-	const struct decoder *d, const struct mp_path *at, uint32_t pairs, struct mp_cursor c)
+	const struct decoder *d, const struct mp_path *at, const msgpack_object_map *map, uint32_t own)
 {
-	for (; pairs > 0; pairs--) {
-		const struct mp_text other = mp_next(&c).text;
+	for (uint32_t i = own + 1; i < map->size; i++) {
+		const struct mp_text other = mp_text(&map->ptr[i].key);
 
 		if (other.len == at->key.len && strncasecmp(other.v, at->key.v, other.len) == 0)
 			return fail(d, at, "is there twice: %.*s is the same name",
 				(int)other.len, other.v);
-		mp_skip(&c);
 	}
 	return 0;
 }
 
-/* Goes past the map, and sets where the fields' values are. */
+/* Sets where the fields' values are. */
 static int find_values(const struct decoder *d, const struct mp_path *at,
-	const struct rec_desc *desc, uint32_t pairs, struct mp_cursor *c,
-	struct mp_cursor values[static MAX_FIELDS])
+	const struct rec_desc *desc, const msgpack_object_map *map,
+	const msgpack_object *values[static MAX_FIELDS])
 {
 	const bool any_case = d->mode == REC_LENIENT_CASE || d->mode == REC_STRICT_CASE;
 	const bool strict = d->mode == REC_STRICT || d->mode == REC_STRICT_CASE;
 	size_t next = 0;
 	int r = 0;
 
-	while (pairs-- > 0) {
-		const struct mp_path here = {.up = at, .key = mp_next(c).text};
-		const struct mp_cursor value = *c;
+	for (uint32_t k = 0; k < map->size; k++) {
+		const struct mp_path here = {.up = at, .key = mp_text(&map->ptr[k].key)};
+		const msgpack_object *value = &map->ptr[k].val;
 		size_t i = find_field(desc, here.key, next, false);
 
-		mp_skip(c);
 		if (i < desc->n_fields) {
 			values[i] = value;
 			next = i + 1;
 		} else if (any_case) { /* a name that is written exactly goes first */
 			i = find_field(desc, here.key, 0, true);
-			if (i < desc->n_fields && !values[i].at)
+			if (i < desc->n_fields && !values[i])
 				values[i] = value;
 		}
 		if (strict && i == desc->n_fields)
 			r = refuse_unknown(d, &here, desc);
-		else if (strict && any_case && refuse_twin(d, &here, pairs, *c) < 0)
+		else if (strict && any_case && refuse_twin(d, &here, map, k) < 0)
 			r = -1;
 		if (r < 0 && !collects(d))
 			return -1;
@@ -639,27 +630,25 @@ static int find_values(const struct decoder *d, const struct mp_path *at,
 }
 
 static int decode_member(const struct decoder *d, const struct mp_path *at,
-	const struct rec_field *f, struct mp_cursor value, void *rec)
+	const struct rec_field *f, const msgpack_object *value, void *rec)
 {
 	const struct mp_path here = {.up = at, .key = {f->name, strlen(f->name)}};
 
-	if (value.at && !mp_is_null(value))
+	if (mp_type(value) != MP_NULL)
 		return decode_field(d, &here, f, value, member(rec, f));
 	return f->flags & REC_REQUIRED ? fail(d, &here, "is required") : 0;
 }
 
 static int decode_record(const struct decoder *d, const struct mp_path *at,
-	const struct rec_desc *desc, struct mp_cursor *c, void *rec)
+	const struct rec_desc *desc, const msgpack_object *map, void *rec)
 {
-	struct mp_cursor values[MAX_FIELDS] = {0};
-	const struct mp_value map = mp_next(c);
-
+	const msgpack_object *values[MAX_FIELDS] = {0};
 	int r;
 
 	assert(desc->n_fields <= MAX_FIELDS);
-	if (map.type != MP_MAP)
-		return refuse_type(d, at, &(const struct rec_field){.sub = desc}, REC_TYPE_SUB, &map);
-	r = find_values(d, at, desc, map.count, c, values);
+	if (mp_type(map) != MP_MAP)
+		return refuse_type(d, at, &(const struct rec_field){.sub = desc}, REC_TYPE_SUB, map);
+	r = find_values(d, at, desc, &map->via.map, values);
 	for (size_t i = 0; (r == 0 || collects(d)) && i < desc->n_fields; i++)
 		r |= decode_member(d, at, rec_field_at(desc, i), values[i], rec);
 	if (r < 0)
@@ -670,29 +659,33 @@ static int decode_record(const struct decoder *d, const struct mp_path *at,
 }
 
 static int decode(
-	const struct decoder *d, const struct rec_desc *desc, struct mp_cursor *c, void *rec)
+	const struct decoder *d, const struct rec_desc *desc, const msgpack_object *map, void *rec)
 {
-	if (decode_record(d, NULL, desc, c, rec) == 0)
+	if (decode_record(d, NULL, desc, map, rec) == 0)
 		return 0;
 	rec_fini(desc, rec);
 	return -1;
 }
 
-int rec_unpack(const struct rec_desc *desc, struct mp_cursor *from, void *rec, struct err *err)
+int rec_unpack(const struct rec_desc *desc, const msgpack_object *from, void *rec, struct err *err)
 {
 	const struct decoder d = {.mode = REC_LENIENT, .root = "", .err = err};
 
 	return decode(&d, desc, from, rec);
 }
 
+int rec_from_packed(const struct rec_desc *desc, const struct packed *from, void *rec, struct err *err)
+{
+	cleanup_mp_doc struct mp_doc doc = {0};
+
+	return rec_unpack(desc, packed_unpack(&doc, from), rec, err);
+}
+
 int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mode,
 	const char *root, const struct rec_source *source, void *rec, struct err *err)
 {
 	const struct decoder d = {mode, root, tree, source, err, desc};
-	cleanup_buf struct buf bytes = BUF_INIT;
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
-	mp_encode(tree, &bytes);
-	c = mp_cursor(bytes.data);
-	return decode(&d, desc, &c, rec);
+	return decode(&d, desc, mp_of_tree(&doc, tree), rec);
 }

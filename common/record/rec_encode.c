@@ -111,20 +111,20 @@ void rec_pack(const struct rec_desc *desc, const void *rec, struct buf *to)
 json_t *rec_encode(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
 	rec_pack(desc, rec, &bytes);
-	c = mp_cursor(bytes.data);
-	return mp_tree(&c);
+	return mp_tree(mp_open(&doc, bytes.data, bytes.len));
 }
 
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err;
 
 	rec_pack(desc, rec, &bytes);
-	if (mp_check(bytes.data, bytes.len, &err) < 0)
-		return packed_take(rec_encode(desc, rec));
+	if (mp_check(mp_open(&doc, bytes.data, bytes.len), &err) < 0)
+		return packed_take(mp_tree(&doc.root));
 	return packed_of_bytes(bytes.data, bytes.len);
 }

@@ -19,11 +19,3 @@ extern const char *const allocation_state_names[];
 /* Whether the device is held but must not be used. Such a device is in no sandbox of a pod; it
  * can be in the namespace of a DHCP exchange. */
 bool state_is_unfinished(enum allocation_state state);
-
-/* A row of release 0.2.0, from its records or from a statd that still runs, has no state. These
- * functions take it from the row's other fields. */
-struct alloc_row;
-enum allocation_state alloc_row_state(const struct alloc_row *row);
-/* The last failure; NULL: none. */
-const char *alloc_row_problem(const struct alloc_row *row);
-void alloc_row_migrate(struct alloc_row *row);

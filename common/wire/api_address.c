@@ -51,8 +51,6 @@ RECORD(rec_address_plugins, struct address_plugins, "plugins", NULL,
 
 RECORD(rec_address_plugins_result, struct address_plugins_result, "missing plugins", NULL,
 	"answer to address.plugins",
-	REC_STRLIST(struct address_plugins_result, messages, "lacks", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, NULL,
-		"a sentence for each plugin that cannot be called"),
 	REC_RECS(struct address_plugins_result, lacks, "lackFacts", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES, struct lack, &rec_lack,
 		"the same, each with a code and the plugin's name"));
 

@@ -15,7 +15,7 @@ struct address_take {
 	struct packed *ipam; /* its settings, as the plugin understands them */
 	char *pod_namespace, *pod_name,
 		*pod_uid; /* for the plugin's own records; the name may be NULL */
-	char *if_name; /* of the device in the pod; NULL: "net1", as in the records of release 0.2.0 */
+	char *if_name;    /* of the device in the pod; NULL: "net1" */
 };
 struct address_result {
 	struct strlist addresses; /* "10.0.0.2/24" */
@@ -35,8 +35,7 @@ struct address_plugins {
 	struct strlist types;
 };
 struct address_plugins_result {
-	struct lacks lacks;      /* one for each plugin that cannot be called */
-	struct strlist messages; /* their texts, for a statd of release 0.5.0 */
+	struct lacks lacks; /* one for each plugin that cannot be called */
 };
 extern const struct rec_desc rec_address_take, rec_address_result, rec_address_seek;
 struct address_keep {

@@ -239,14 +239,11 @@ extern const struct rec_desc
 struct address_probe {
 	struct rec_int asked; /* bit i is set if interface.addresses[i] was probed */
 	struct rec_int
-		n_static; /* how many of them are the claim's own; only release 0.5.0 reads it */
-	struct rec_int
 		since_ms; /* wall clock: the kernel listens since then; unset: it does not */
 };
 
 /* TABLE_ALLOCATIONS */
-#define NO_LEASE_TEXT  "its address has no DHCP lease: " /* and why, at the end of Note */
-#define NETNS_PATH_MAX 255                               /* a longer one is not stored */
+#define NETNS_PATH_MAX 255 /* a longer one is not stored */
 struct alloc_row {
 	char *device_name;
 	char *manager;
@@ -266,15 +263,11 @@ struct alloc_row {
 	char *sandbox_id;     /* set while attached */
 	char *pod_if_name;    /* its name in that sandbox */
 	char *netns_path;     /* of that sandbox, for nrihookd; NULL: unknown */
-	struct REC_LIST(struct problem)
-		problems; /* problem_set() changes it, and the columns that follow from it */
-	char *problem;    /* last failure of attach, detach or free; it is only shown */
+	struct REC_LIST(struct problem) problems; /* problem_set() changes it */
+	char *problem; /* for scripts: the failure or loss among them */
 	struct device *prepared;
 	struct REC_ENUM_OF(enum allocation_state) state;
-	struct rec_int state_ms;      /* wall clock: in this state since */
-	struct rec_bool unfinished;   /* state_is_unfinished() */
-	struct rec_bool not_restored; /* its manager cannot restore it; problem says why */
-	struct rec_bool lease_lost;   /* its address has no DHCP lease; note says why */
+	struct rec_int state_ms; /* wall clock: in this state since */
 	struct rec_bool
 		pod_absent; /* the runtime has listed no sandbox of its pod, and started none since */
 	struct rec_bool
@@ -285,7 +278,6 @@ struct alloc_row {
 	struct rec_bool is_bridged; /* as in struct device_attach_result */
 	struct rec_int left_ms;     /* wall clock: when it has left */
 	char *pod_claim_name; /* of a claim that a template made, and which ends with its pod; else NULL */
-	char *note;                /* what its manager had to say when it was attached */
 	struct rec_int generation; /* of the claim as it was prepared */
 	struct rec_int ready_ms;   /* wall clock: prepared or repaired since */
 	/* Of its interface in the sandbox; wall clock: attached since. */
@@ -297,7 +289,6 @@ struct alloc_row {
 	/* Pods that may have it, by UID, where it is not known which one: pod_uid is "" then. */
 	struct strlist pods;
 	struct multus_device *multus; /* NULL: netclaim attaches it */
-	char *not_clean; /* why it could not be detached or freed when it was to be; NULL: it was not tried */
 	char *leased; /* its address from a DHCP server, with the length of the subnet; one of config, too */
 	struct rec_int
 		lease_end_ms; /* of that lease, by now_ms(); unset: only the wall clock's end is known */
@@ -321,11 +312,18 @@ struct alloc_row {
 		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
 	/* Set while it has PROBLEM_ALTERED. True if the pod cannot reach its network because of that. */
 	struct rec_bool is_cut_off;
-	struct rec_bool lacks_host_route; /* note says why the node has no route to its link */
+	struct rec_bool
+		lacks_host_route; /* PROBLEM_INCOMPLETE says why the node has no route to its link */
 	struct rec_bool is_note_harmless; /* as in struct device_attach_result */
+	struct rec_bool
+		has_old_routes; /* its sandbox has routes that netclaim cannot convert */
 };
 extern const struct rec_desc rec_alloc_row;
 extern const struct rec_desc rec_alloc_row_statedb;
+static inline bool row_is_unfinished(const struct alloc_row *row)
+{
+	return state_is_unfinished(row->state.v);
+}
 /* The VLAN in which the node's kernel receives the frames of a macvlan, ipvlan or VLAN interface, or 0. */
 int64_t alloc_row_host_vlan(const struct alloc_row *row);
 /* The node's link by which a child or a VF sends; NULL for other devices. The caller frees it. */

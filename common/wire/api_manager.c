@@ -4,31 +4,13 @@
 #include "common/record/ip_set.h"
 #include "common/wire/api_internal.h"
 
-const char *const ability_names[] = {
-	[ABILITY_PROBE] = "probe",
-	[ABILITY_BONDS] = "bonds",
-	[ABILITY_DRIVERS] = "drivers",
-	[ABILITY_SURVEY] = "survey",
-	[ABILITY_VERIFY] = "verify",
-	[ABILITY_UPDATE] = "update",
-	[ABILITY_ANSWERS] = "answers",
-	[ABILITY_INSPECT] = "inspect",
-	[ABILITY_NETKIT] = "netkit",
-	[ABILITY_TRY] = "try",
-	NULL,
-};
-
 RECORD(rec_manager_hello, struct manager_hello, "hello", NULL, "a process that connects",
 	REC_STR(struct manager_hello, type, "type", REC_REQUIRED, MAX_WORD, NULL,
 		"a manager's type, netns, netns-dhcp or ipam"),
 	REC_STR(struct manager_hello, version, "version", REC_REQUIRED, MAX_WORD, NULL,
 		"of the program"),
 	REC_STR(struct manager_hello, left_open, "leftOpen", REC_OPTIONAL, MAX_TEXT, NULL,
-		"what the kernel cannot restrict for this process"),
-	REC_BOOL(struct manager_hello, probes, "probes", REC_OPTIONAL,
-		"as a device manager it serves device.probe"),
-	REC_STRLIST(struct manager_hello, can, "can", REC_OPTIONAL, 64, NULL,
-		"the abilities of a device manager: probe, bonds, drivers, survey, verify"));
+		"what the kernel cannot restrict for this process"));
 
 RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NULL,
 	"the configuration of a manager",
@@ -40,10 +22,6 @@ RECORD(rec_manager_hello_result, struct manager_hello_result, "hello result", NU
 		"whether a pool gives pods the addresses that their devices have on the host"),
 	REC_BOOL(struct manager_hello_result, binds, "bindsFunctions", REC_OPTIONAL,
 		"whether a pool lets functions be bound to another driver, or anew"),
-	REC_BOOL(struct manager_hello_result, repeats, "repeats", REC_OPTIONAL,
-		"whether statd repeats a call whose answer is unfinished"),
-	REC_BOOL(struct manager_hello_result, records, "records", REC_OPTIONAL,
-		"whether statd has manager.record"),
 	REC_PACKED(struct manager_hello_result, record, "record", REC_OPTIONAL,
 		"what the manager has recorded in this boot; only in the answer to the hello"),
 	REC_BOOL(struct manager_hello_result, plans, "plans", REC_OPTIONAL,
@@ -68,11 +46,9 @@ RECORD(rec_device_list, struct device_list, "inventory", NULL, "devices of a man
 		"the complete inventory"),
 	REC_STRLIST(struct device_list, notes, "notes", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
 		check_note, "what an operator should know, a sentence each"),
-	REC_STRLIST(struct device_list, lack_messages, "lacks", REC_OPTIONAL,
-		DEVICE_LIST_MAX_NOTES, check_note,
-		"those of the notes that name a part of the configuration which is not in effect"),
 	REC_RECS(struct device_list, lacks, "lackFacts", REC_OPTIONAL, DEVICE_LIST_MAX_NOTES,
-		struct lack, &rec_lack, "the same, each with a code and its entry"));
+		struct lack, &rec_lack,
+		"those of the notes that name a part of the configuration which is not in effect"));
 
 RECORD(rec_alloc_list, struct alloc_list, "allocations", NULL, "allocations of a manager",
 	REC_RECS(struct alloc_list, allocations, "allocations", REC_OPTIONAL, MAX_ALLOCATIONS,
@@ -89,9 +65,7 @@ static RECORD(rec_restore_verdict, struct restore_verdict, "verdict", NULL,
 	REC_STR(struct restore_verdict, mac, "hardwareAddress", REC_OPTIONAL, MAX_MAC, NULL,
 		"of that link"),
 	REC_STRLIST(struct restore_verdict, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
-		NULL, "of that link"),
-	REC_RECS(struct restore_verdict, files, "files", REC_OPTIONAL, MAX_FILE_NUMBERS,
-		struct file_number, &rec_file_number, "that containers would get now"));
+		NULL, "of that link"));
 
 RECORD(rec_restore_result, struct restore_result, "verdicts", NULL, "answer to a restore",
 	REC_RECS(struct restore_result, verdicts, "verdicts", REC_OPTIONAL, MAX_ALLOCATIONS,

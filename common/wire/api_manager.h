@@ -6,29 +6,10 @@
 #include "common/wire/api_device.h"
 #include "common/wire/lack.h"
 
-/* What a device manager can do beyond that of release 0.2.0. */
-enum ability {
-	ABILITY_PROBE,
-	ABILITY_BONDS,
-	ABILITY_DRIVERS,
-	ABILITY_SURVEY,
-	ABILITY_VERIFY,
-	ABILITY_UPDATE,
-	ABILITY_ANSWERS,
-	ABILITY_INSPECT,
-	ABILITY_NETKIT,
-	ABILITY_TRY,
-	ABILITY_MAX
-};
-extern const char *const ability_names[];
-
 struct manager_hello {
 	const char *type; /* a manager's type, "netns", "netns-dhcp" or "ipam" */
 	const char *version;
 	const char *left_open; /* process_left_open() */
-	struct rec_bool
-		probes; /* release 0.3.0 has only this, and the abilities up to ABILITY_DRIVERS */
-	struct strlist can; /* ability_names, and those of later releases */
 };
 /* Also the request of manager.configure. */
 struct manager_hello_result {
@@ -37,8 +18,6 @@ struct manager_hello_result {
 	struct rec_bool inherits;        /* a pool has addressing: Inherit */
 	struct rec_bool
 		binds; /* a pool lets functions be bound to another driver, or anew for a GUID */
-	struct rec_bool repeats;     /* statd repeats a call whose answer is unfinished */
-	struct rec_bool records;     /* statd has manager.record */
 	const struct packed *record; /* the last one; only in the answer to the hello */
 	/* The peer is `statctl plan`, and another manager may be at work on this node. The manager must change nothing on the host. */
 	struct rec_bool plans;
@@ -60,7 +39,6 @@ struct device_list {
 	struct strlist notes; /* what an operator should know, a sentence each: all of them */
 	struct lacks
 		lacks; /* those of the notes that name a part of the configuration which is not in effect */
-	struct strlist lack_messages; /* of these, for release 0.5.0 */
 };
 
 struct alloc_list {
@@ -71,8 +49,7 @@ struct restore_verdict {
 	char *error;
 	char *if_name,
 		*mac; /* of its link in the sandbox; if_name NULL: that may need an attach */
-	struct strlist addresses;  /* of that link */
-	struct file_numbers files; /* that containers would get now */
+	struct strlist addresses; /* of that link */
 };
 struct restore_result {
 	struct REC_LIST(struct restore_verdict) verdicts; /* one each, in order */
@@ -143,10 +120,8 @@ struct device_attach {
 		service_addresses; /* spans of load balancer and external addresses, kept like cluster_subnets */
 	struct rec_bool has_nodes; /* service_addresses includes the nodes and the API server */
 	struct strlist node_addresses; /* otherwise these have them, for links without RDMA */
-	/* Of a detach that the adapter refuses for the moment. true: the answer is unfinished; false: it fails; unset: the
-	 * manager waits by itself. */
+	/* Of a detach that the adapter refuses for the moment. true: the answer is unfinished; false: it fails. */
 	struct rec_bool is_repeated;
-	/* only for a manager with ABILITY_UPDATE */
 	struct rec_bool
 		lacks_services; /* cluster_subnets is incomplete, so no rule is removed */
 	struct rec_bool

@@ -15,7 +15,7 @@
 #define LACK_OTHER_VF_COUNT "other-vf-count" /* it has another number of them */
 
 struct lack {
-	char *code; /* what is wrong, such as "no-parent"; NULL: a daemon of release 0.5.0 has sent only the text */
+	char *code; /* what is wrong, such as "no-parent" */
 	char *entry; /* of the manager's section, by its group, interface name or pattern; NULL: none */
 	char *subject; /* the link, device or daemon that it is about; NULL: the entry says that */
 	char *message; /* for people */

@@ -20,8 +20,6 @@ RECORD(rec_row_routers, struct row_routers, "routers", NULL,
 		struct next_hop, &rec_next_hop, "at the last inspection"),
 	REC_STR(struct row_routers, proxy_mac, "proxyMAC", REC_OPTIONAL, 64, NULL,
 		"a host that answers ARP for every address, and so is no rival of the link"),
-	REC_SUB(struct row_routers, problem, "problem", REC_OPTIONAL, struct problem,
-		&rec_problem, "that the silence of one of them is"),
 	REC_BOOL(struct row_routers, awaits_verdict, "awaitsVerdict", REC_OPTIONAL,
 		"the link has a change that no inspection has judged"));
 

@@ -25,8 +25,6 @@ extern const struct rec_desc rec_next_hop;
 struct row_routers {
 	struct next_hops hops;
 	char *proxy_mac; /* of a host that answers ARP for every address; NULL: none is known */
-	struct problem
-		*problem; /* PROBLEM_ROUTER_SILENT or PROBLEM_ROUTER_LOST; NULL: neither */
 	struct rec_bool
 		awaits_verdict; /* the link has a change that no inspection has judged */
 };

@@ -35,7 +35,7 @@ RECORD(rec_problem, struct problem, "problem", NULL, "what is wrong with an allo
 	REC_STR(struct problem, message, "message", REC_REQUIRED, MAX_ERROR, NULL,
 		"for people"),
 	REC_INT(struct problem, since_ms, "since", REC_OPTIONAL, 0, MAX_ANY_INT,
-		"in milliseconds of 1970; unset: before statd started"));
+		"in milliseconds of 1970; unset: unknown"));
 
 /* The index of the entry, or of its place. */
 static size_t index_of(const struct alloc_row *row, enum problem_kind kind)
@@ -62,24 +62,33 @@ const char *problem_text(const struct alloc_row *row, enum problem_kind kind)
 	return problem ? problem->message : NULL;
 }
 
-/* As a column of the record takes it. */
-static char *fit_text(const char *text, size_t most)
+const struct problem *router_problem_of(const struct alloc_row *row)
 {
-	char *fit = text ? xmemdup0(text, MIN(strlen(text), most)) : NULL;
+	const struct problem *silence = problem_find(row, PROBLEM_ROUTER_SILENT);
 
-	if (fit)
-		str_sanitize(fit);
-	return fit;
+	return silence ? silence : problem_find(row, PROBLEM_ROUTER_LOST);
 }
 
-static void put_entry(struct alloc_row *row, enum problem_kind kind, const char *text,
+void problems_show_failure(struct alloc_row *row)
+{
+	static const enum problem_kind kinds[] = {
+		PROBLEM_FAILED, PROBLEM_NOT_RESTORED, PROBLEM_LOST};
+
+	free(take_ptr(row->problem));
+	for (size_t i = 0; i < ARRAY_SIZE(kinds) && !row->problem; i++)
+		row->problem = xstrdup_opt(problem_text(row, kinds[i]));
+}
+
+void problem_put(struct alloc_row *row, enum problem_kind kind, const char *text,
 	struct rec_int since_ms)
 {
 	const size_t at = index_of(row, kind);
 	const bool has_it = problem_find(row, kind) != NULL;
-	char *message = fit_text(text, MAX_ERROR);
+	char *message = text ? xmemdup0(text, MIN(strlen(text), MAX_ERROR)) : NULL;
 	struct problem *v = row->problems.v;
 
+	if (message)
+		str_sanitize(message);
 	if (has_it) {
 		free(v[at].message);
 		v[at].message = message;
@@ -92,31 +101,7 @@ static void put_entry(struct alloc_row *row, enum problem_kind kind, const char 
 		memmove(&v[at + 1], &v[at], (row->problems.n++ - at) * sizeof(*v));
 		v[at] = (struct problem){{kind, true}, message, since_ms};
 	}
-}
-
-static void set_column(char **column, const char *text)
-{
-	free(*column);
-	*column = fit_text(text, MAX_ERROR);
-}
-
-/* Note ends with the lease's message, which therefore must not be cut off. */
-static void set_columns(struct alloc_row *row)
-{
-	const char *failed = problem_text(row, PROBLEM_FAILED),
-		   *lease = problem_text(row, PROBLEM_NO_LEASE);
-	const char *not_restored = failed ? NULL : problem_text(row, PROBLEM_NOT_RESTORED);
-	const char *note = problem_text(row, PROBLEM_INCOMPLETE);
-	cleanup_free char *start = note && lease ? fit_text(note, MAX_ERROR / 2) : NULL;
-	cleanup_free char *both = start ? xasprintf("%s" SEPARATOR "%s", start, lease) : NULL;
-
-	set_column(&row->problem, failed         ? failed
-				  : not_restored ? not_restored
-						 : problem_text(row, PROBLEM_LOST));
-	set_column(&row->not_clean, problem_text(row, PROBLEM_NOT_CLEAN));
-	set_column(&row->note, both ? both : lease ? lease : note);
-	row->not_restored = (struct rec_bool){not_restored != NULL, not_restored != NULL};
-	row->lease_lost = (struct rec_bool){lease != NULL, lease != NULL};
+	problems_show_failure(row);
 }
 
 /* These problems make a condition of the claim False, so their end is that condition's lastTransitionTime. */
@@ -138,39 +123,8 @@ bool problem_set(struct alloc_row *row, enum problem_kind kind, const char *text
 		return false;
 	if (!text)
 		record_end(row, kind, now);
-	put_entry(row, kind, text, now);
-	set_columns(row);
+	problem_put(row, kind, text, now);
 	return true;
-}
-
-/* Release 0.5.0 and older ones also stored these two notes, which name nothing that the pod lacks. */
-static bool is_note_of_success(const char *note)
-{
-	return note && (str_has_prefix(note, "BPF programs of the host were detached:") ||
-			       str_has_prefix(note, "its ipvlan mode is "));
-}
-
-void problems_load(struct alloc_row *row)
-{
-	const char *lease =
-		row->lease_lost.v && row->note ? strstr(row->note, NO_LEASE_TEXT) : NULL;
-	const size_t before = lease ? (size_t)(lease - row->note) : 0;
-	cleanup_free char *note = before > strlen(SEPARATOR)
-					  ? xmemdup0(row->note, before - strlen(SEPARATOR))
-					  : NULL;
-	const struct problem *silence = row->routers ? row->routers->problem : NULL;
-	const struct rec_int unknown = {0};
-
-	put_entry(row, row->not_restored.v ? PROBLEM_NOT_RESTORED : PROBLEM_FAILED,
-		row->problem, unknown);
-	put_entry(row, PROBLEM_NOT_CLEAN, row->not_clean, unknown);
-	if (file_numbers_have_changed(&row->files))
-		put_entry(row, PROBLEM_RESTART_NEEDED, RESTART_NEEDED_TEXT, unknown);
-	if (silence && row->state.v == STATE_ATTACHED)
-		put_entry(row, silence->kind.v, silence->message, silence->since_ms);
-	put_entry(row, PROBLEM_NO_LEASE, lease, unknown);
-	if (!is_note_of_success(row->note))
-		put_entry(row, PROBLEM_INCOMPLETE, lease ? note : row->note, unknown);
 }
 
 char *problems_describe(

@@ -1,12 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/*
- * All that is wrong with an allocation: one list in its row, with one entry at most of each kind.
- *
- * The columns Problem, NotRestored, NotClean, Note and LeaseLost follow from the list. Only they and a silent
- * router (next_hops.h) are in the record. A restart finds again what is lost, impaired or outdated.
- */
+/* All that is wrong with an allocation: one list in its row and its record, with one entry at most of each kind. */
 
 #include "common/record/rec.h"
 
@@ -56,17 +51,13 @@ enum problem_kind {
 };
 extern const char *const problem_names[];
 
-/* A manager's error has these words if another interface of the pod has the name that a device needs. The
- * problem is then PROBLEM_NAME_TAKEN. */
-#define NAME_COLLISION "interface name collision"
-
 #define RESTART_NEEDED_TEXT                                                                    \
 	"the pod needs a restart: its device has new device files, and running containers keep the old ones; create the pod again"
 
 struct problem {
 	struct REC_ENUM_OF(enum problem_kind) kind;
 	char *message;
-	struct rec_int since_ms; /* wall clock; unset: before statd started */
+	struct rec_int since_ms; /* wall clock; unset: unknown */
 };
 extern const struct rec_desc rec_problem;
 
@@ -74,10 +65,15 @@ struct alloc_row;
 /* NULL: the row does not have it. */
 const struct problem *problem_find(const struct alloc_row *row, enum problem_kind kind);
 const char *problem_text(const struct alloc_row *row, enum problem_kind kind);
+/* PROBLEM_ROUTER_SILENT or PROBLEM_ROUTER_LOST; NULL: neither. */
+const struct problem *router_problem_of(const struct alloc_row *row);
 /* text NULL: it is over. Returns whether the list has changed. */
 bool problem_set(struct alloc_row *row, enum problem_kind kind, const char *text);
-/* Makes the list of a row from a record. */
-void problems_load(struct alloc_row *row);
+/* The same with the time at which a new problem began. */
+void problem_put(struct alloc_row *row, enum problem_kind kind, const char *text,
+	struct rec_int since_ms);
+/* Sets the column Problem, which the record lacks, from the list. */
+void problems_show_failure(struct alloc_row *row);
 /* The messages of the kinds from first to last, which the caller frees; NULL: there is none. */
 char *problems_describe(
 	const struct alloc_row *row, enum problem_kind first, enum problem_kind last);

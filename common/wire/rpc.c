@@ -129,11 +129,11 @@ static void record_free(const struct rec_desc *desc, void *rec)
 }
 
 /* NULL: err says why. */
-static void *read_record(const struct rec_desc *desc, struct mp_cursor at, struct err *err)
+static void *read_record(const struct rec_desc *desc, const msgpack_object *at, struct err *err)
 {
 	void *rec = xcalloc(1, desc->size);
 
-	if (rec_unpack(desc, &at, rec, err) == 0)
+	if (rec_unpack(desc, at, rec, err) == 0)
 		return rec;
 	free(rec);
 	return NULL;
@@ -234,9 +234,10 @@ static void on_refused(struct rpc_stream *stream, struct buf *message, const str
 {
 	struct rpc_conn *conn = container_of(stream, struct rpc_conn, stream);
 	struct rpc_pending *p;
-	struct rpc_message m;
+	cleanup_mp_doc struct mp_doc doc = {0};
+	struct rpc_message m = {0};
 
-	(void)rpc_message_read(mp_cursor(message->data), &m);
+	(void)rpc_message_read(mp_open(&doc, message->data, message->len), &m);
 	message->len = 0;
 	if (m.type == RPC_RESPONSE) {
 		rpc_put_error(message, m.id, why);
@@ -453,7 +454,7 @@ static void on_unknown(struct rpc_conn *conn, const struct rpc_message *m)
 			"ignoring an unknown notification");
 		return;
 	}
-	(void)err_set(&err, ERR_NO_METHOD, RPC_NO_METHOD " %s on this socket", m->name);
+	(void)err_set(&err, ERR_NOT_FOUND, "there is no method %s on this socket", m->name);
 	send_error(conn, m->id, &err);
 }
 
@@ -490,13 +491,13 @@ static void on_notification(struct rpc_conn *conn, const struct rpc_message *m, 
 
 /* --- connections -------------------------------------------------------------------------- */
 
-static void on_message(struct rpc_stream *stream, struct mp_cursor bytes)
+static void on_message(struct rpc_stream *stream, const msgpack_object *message)
 {
 	struct rpc_conn *conn = container_of(stream, struct rpc_conn, stream);
 	const struct rpc_service *service;
 	struct rpc_message m;
 
-	if (rpc_message_read(bytes, &m) < 0) {
+	if (rpc_message_read(message, &m) < 0) {
 		rpc_stream_fail(stream, "a message is not MessagePack-RPC");
 		return;
 	}

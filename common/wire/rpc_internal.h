@@ -49,11 +49,11 @@ struct rpc_message {
 	/* of a response */
 	bool is_error;
 
-	struct mp_cursor body; /* the first of params or an empty map; the result or the error */
+	const msgpack_object *body; /* the first of params or an empty map; the result or the error */
 };
 
-/* Parses bytes that have passed both checks of mp.h. Returns -1 if they are not MessagePack-RPC. */
-int rpc_message_read(struct mp_cursor bytes, struct rpc_message *ret);
+/* Parses a value that has passed the checks of mp.h. Returns -1 if it is not MessagePack-RPC. */
+int rpc_message_read(const msgpack_object *list, struct rpc_message *ret);
 /* Reads the error of a response. */
 void rpc_message_read_error(const struct rpc_message *m, struct err *ret);
 
@@ -62,7 +62,6 @@ int rpc_put_request(struct buf *out, enum api_method method, uint32_t id, const 
 	uint64_t deadline_ms, struct err *err);
 int rpc_put_notification(struct buf *out, enum api_method method, const void *params, struct err *err);
 int rpc_put_result(struct buf *out, enum api_method method, uint32_t id, const void *result, struct err *err);
-#define RPC_NO_METHOD "there is no method" /* how the message of ERR_NO_METHOD begins */
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error);
 
 /* --- rpc_stream.c ------------------------------------------------------------------------- */
@@ -72,7 +71,7 @@ void rpc_put_error(struct buf *out, uint32_t id, const struct err *error);
 /* A part of its owner's struct, who sets the first ones before rpc_stream_init(). */
 struct rpc_stream {
 	/* A whole message that passed the gates: rpc_stream_take() it before acting on it. */
-	void (*on_message)(struct rpc_stream *s, struct mp_cursor bytes);
+	void (*on_message)(struct rpc_stream *s, const msgpack_object *message);
 	/* The kernel refuses the descriptors of a message, which is emptied or replaced by one without. */
 	void (*on_refused)(struct rpc_stream *s, struct buf *message, const struct err *why);
 	void (*on_broken)(struct rpc_stream *s); /* reason says why: rpc_stream_fini() it */
@@ -94,6 +93,7 @@ struct rpc_stream {
 
 	struct buf in;
 	struct mp_scan scan;
+	struct mp_doc message; /* at the front of `in`, once it is whole */
 	int in_fds[RPC_MAX_QUEUED_FDS];
 	size_t n_in_fds;
 

@@ -9,94 +9,57 @@
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-/* Until when the caller waits, by what the params say of the call. */
-static uint64_t read_deadline(struct mp_cursor about)
+static bool is_in_range(const msgpack_object *v, int64_t max)
 {
-	struct mp_value said;
-
-	if (!mp_find(&about, DEADLINE_KEY))
-		return UINT64_MAX;
-	said = mp_next(&about);
-	return said.type == MP_INT && said.number >= 0 ? (uint64_t)said.number : UINT64_MAX;
+	return mp_type(v) == MP_INT && v->via.i64 >= 0 && v->via.i64 <= max;
 }
 
 /* Name and params: a map, which may be left out, and perhaps one about the call. */
-static int read_call(struct mp_cursor c, struct rpc_message *ret)
+static int read_call(const msgpack_object *name, const msgpack_object *params, struct rpc_message *ret)
 {
-	static const uint8_t none[] = {0x80}; /* an empty map */
-	const struct mp_value name = mp_next(&c), params = mp_next(&c);
+	static const msgpack_object none = {.type = MSGPACK_OBJECT_MAP};
+	const msgpack_object *deadline;
 
-	if (name.type != MP_TEXT || params.type != MP_LIST)
+	if (mp_type(name) != MP_TEXT || mp_type(params) != MP_LIST)
 		return -1;
-	(void)snprintf(ret->name, sizeof(ret->name), "%.*s", (int)MIN(name.text.len, sizeof(ret->name)),
-		name.text.v);
-	ret->method = api_method_parse(name.text.v, name.text.len);
-	ret->n_params = params.count;
-	ret->deadline_ms = UINT64_MAX;
-	ret->body = params.count > 0 ? c : mp_cursor(none);
-	if (params.count > 1) {
-		mp_skip(&c);
-		ret->deadline_ms = read_deadline(c);
-	}
+	(void)snprintf(ret->name, sizeof(ret->name), "%.*s", (int)MIN(name->via.str.size, sizeof(ret->name)),
+		mp_text(name).v);
+	ret->method = api_method_parse(mp_text(name).v, name->via.str.size);
+	ret->n_params = params->via.array.size;
+	ret->body = ret->n_params > 0 ? params->via.array.ptr : &none;
+	deadline = ret->n_params > 1 ? mp_find(&params->via.array.ptr[1], DEADLINE_KEY) : NULL;
+	ret->deadline_ms = is_in_range(deadline, INT64_MAX) ? deadline->via.u64 : UINT64_MAX;
 	return 0;
 }
 
-int rpc_message_read(struct mp_cursor c, struct rpc_message *ret)
+int rpc_message_read(const msgpack_object *list, struct rpc_message *ret)
 {
-	const struct mp_value list = mp_next(&c);
-	struct mp_value type, id;
+	const size_t n = mp_type(list) == MP_LIST ? list->via.array.size : 0;
+	const msgpack_object *v = n > 0 ? list->via.array.ptr : NULL;
 
-	if (list.type != MP_LIST || list.count == 0)
+	if (!is_in_range(v, RPC_NOTIFICATION) || n != (v[0].via.i64 == RPC_NOTIFICATION ? 3 : 4))
 		return -1;
-	type = mp_next(&c);
-	if (type.type != MP_INT || type.number < 0 || type.number > RPC_NOTIFICATION ||
-		list.count != (type.number == RPC_NOTIFICATION ? 3 : 4))
-		return -1;
-	*ret = (struct rpc_message){.type = (enum rpc_type)type.number};
+	*ret = (struct rpc_message){.type = (enum rpc_type)v[0].via.i64};
 	if (ret->type == RPC_NOTIFICATION)
-		return read_call(c, ret);
-	id = mp_next(&c);
-	if (id.type != MP_INT || id.number < 0 || id.number > (int64_t)MAX_MSGID)
+		return read_call(&v[1], &v[2], ret);
+	if (!is_in_range(&v[1], MAX_MSGID))
 		return -1;
-	ret->id = (uint32_t)id.number;
+	ret->id = (uint32_t)v[1].via.u64;
 	if (ret->type == RPC_REQUEST)
-		return read_call(c, ret);
-	ret->body = c;
-	ret->is_error = mp_next(&c).type != MP_NULL;
-	if (!ret->is_error)
-		ret->body = c;
+		return read_call(&v[2], &v[3], ret);
+	ret->is_error = mp_type(&v[2]) != MP_NULL;
+	ret->body = &v[ret->is_error ? 2 : 3];
 	return 0;
-}
-
-static char *text_of(const struct mp_value *v)
-{
-	return v->type == MP_TEXT ? xmemdup0(v->text.v, v->text.len) : NULL;
-}
-
-static char *text_at(struct mp_cursor map, const char *key)
-{
-	struct mp_value v;
-
-	if (!mp_find(&map, key))
-		return NULL;
-	v = mp_next(&map);
-	return text_of(&v);
 }
 
 /* Ours are {code, message}; MessagePack-RPC has them of any kind, and texts are common. */
 void rpc_message_read_error(const struct rpc_message *m, struct err *ret)
 {
-	cleanup_free char *code = text_at(m->body, "code"), *message = text_at(m->body, "message");
-	struct mp_cursor error = m->body, flag = m->body;
-	const struct mp_value v = mp_next(&error);
+	cleanup_free char *code = mp_strdup(mp_find(m->body, "code"));
+	cleanup_free char *message = mp_strdup(mp_type(m->body) == MP_MAP ? mp_find(m->body, "message") : m->body);
 
-	if (!message)
-		message = text_of(&v);
 	(void)err_set(ret, code ? err_kind_parse(code) : ERR_INTERNAL, "%s",
 		message ? message : "it failed without a reason");
-	/* release 0.5.0 sends no flag */
-	if (ret->kind == ERR_NOT_FOUND && (mp_find(&flag, "noMethod") || str_has_prefix(ret->message, RPC_NO_METHOD)))
-		ret->kind = ERR_NO_METHOD;
 }
 
 /* --- writing ------------------------------------------------------------------------------ */
@@ -104,10 +67,11 @@ void rpc_message_read_error(const struct rpc_message *m, struct err *ret)
 /* A record, if the peer will take it: texts come from the kernel and from files, too. */
 static int put_record(struct buf *out, const struct rec_desc *desc, const void *rec, struct err *err)
 {
+	cleanup_mp_doc struct mp_doc doc = {0};
 	const size_t begin = out->len;
 
 	rec_pack(desc, rec, out);
-	return mp_check(out->data + begin, out->len - begin, err);
+	return mp_check(mp_open(&doc, out->data + begin, out->len - begin), err);
 }
 
 /* Whether the message is within the peer's bounds. */
@@ -169,20 +133,15 @@ int rpc_put_result(
 
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error)
 {
-	const bool lacks_method = error->kind == ERR_NO_METHOD; /* older peers know it as not_found */
 	char message[ERR_MESSAGE_MAX];
 
 	(void)snprintf(message, sizeof(message), "%s", error->message);
 	str_sanitize(message);
 	put_response(out, id);
-	mp_put_map(out, 2 + lacks_method);
+	mp_put_map(out, 2);
 	mp_put_text(out, "code");
-	mp_put_text(out, err_kind_info(lacks_method ? ERR_NOT_FOUND : error->kind)->name);
+	mp_put_text(out, err_kind_info(error->kind)->name);
 	mp_put_text(out, "message");
 	mp_put_text(out, message);
-	if (lacks_method) {
-		mp_put_text(out, "noMethod");
-		mp_put_bool(out, true);
-	}
 	mp_put_null(out);
 }

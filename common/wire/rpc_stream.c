@@ -211,6 +211,7 @@ void rpc_stream_fini(struct rpc_stream *s)
 		out_free(m);
 	}
 	rpc_close_received(s->in_fds, s->n_in_fds);
+	mp_doc_fini(&s->message);
 	buf_fini(&s->in);
 	(void)uv_poll_stop(&s->poll);
 	drop_unread(s->fd);
@@ -346,6 +347,7 @@ static void drop_empty(struct buf *b)
 
 int rpc_stream_take(struct rpc_stream *s, size_t n, int fds[static RPC_MAX_FDS])
 {
+	mp_doc_fini(&s->message);
 	buf_shift(&s->in, s->scan.at);
 	drop_empty(&s->in);
 	(void)uv_timer_stop(&s->message_timer);
@@ -369,7 +371,7 @@ static bool is_whole(struct rpc_stream *s)
 	struct err err;
 	int r = mp_scan(&s->scan, s->in.data, s->in.len, s->max_message, &err);
 
-	if (r > 0 && mp_check(s->in.data, s->scan.at, &err) < 0)
+	if (r > 0 && mp_check(mp_open(&s->message, s->in.data, s->scan.at), &err) < 0)
 		r = -1;
 	if (r < 0)
 		rpc_stream_fail(s, "%s", err.message);
@@ -381,7 +383,7 @@ static void parse_in(struct rpc_stream *s)
 	while (s->in.len > 0 && !s->broken) {
 		if (!is_whole(s))
 			return;
-		s->on_message(s, mp_cursor(s->in.data));
+		s->on_message(s, &s->message.root);
 	}
 	if (s->n_in_fds > 0 && !s->broken)
 		rpc_stream_fail(s, "it sent descriptors that belong to no message");

@@ -143,28 +143,15 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 		become_ready(c);
 }
 
-static bool serves(const struct statd_client_role *role, enum api_method method)
-{
-	for (size_t i = 0; i < role->n_services; i++)
-		if (role->services[i].method == method)
-			return true;
-	return false;
-}
-
 static void on_open(void *ctx, struct rpc_conn *conn)
 {
 	static char version[] = NETCLAIM_VERSION;
 	struct statd_client *c = ctx;
 	const struct front_hello front = {
 		.role = c->role->name, .version = version, .left_open = process_left_open()};
-	const bool probes = serves(c->role, API_DEVICE_PROBE);
-	struct manager_hello manager = {.type = c->role->name,
-		.version = version,
-		.left_open = process_left_open(),
-		.probes = {probes, probes}};
+	const struct manager_hello manager = {
+		.type = c->role->name, .version = version, .left_open = process_left_open()};
 
-	for (int i = 0; probes && i < ABILITY_MAX; i++)
-		strlist_add(&manager.can, ability_names[i]);
 	c->epoch++;
 	c->state = STATD_GREETED;
 	if (c->role->is_front)
@@ -172,7 +159,6 @@ static void on_open(void *ctx, struct rpc_conn *conn)
 	else
 		(void)rpc_start(
 			c->loop, conn, API_MANAGER_HELLO, &manager, NULL, 0, on_answer, c);
-	strlist_fini(&manager.can);
 }
 
 static void on_close(void *ctx, struct rpc_conn *conn UNUSED, const char *reason)

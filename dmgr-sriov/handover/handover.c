@@ -208,8 +208,7 @@ static int set_up(struct target *t, struct err *err)
 	if (t->state->mac_untried.v) {
 		if (port_mac_try(&t->s->host.nl, t->d->alloc, &t->link, t->state, err) < 0)
 			return target_failed(err);
-		if (t->s->host.repeats)
-			return target_waits_for(t, "the record of the port", err);
+		return target_waits_for(t, "the record of the port", err);
 	}
 	if (apply(t, true, err) < 0)
 		return -1;
@@ -602,11 +601,8 @@ static int take_link(struct sriov *s, struct manager_device *d, const struct dev
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = between_sandboxes(d);
-	struct patience patience = {.end_ms = a->is_repeated.set ? now_ms() : 0};
-	int rc;
+	const int rc = link_take(ends, d->mark, &origin, a->if_name, err);
 
-	while ((rc = link_take(ends, d->mark, &origin, a->if_name, err)) < 0 && patience_waits(&patience, err))
-		;
 	if (rc < 0 && a->is_repeated.v && errno_is_transient(err->sys))
 		return MANAGER_UNFINISHED;
 	/* neither in the pod nor on the host by its mark: it is looked for by its address */

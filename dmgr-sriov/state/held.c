@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "dmgr-sriov/state/held.h"
 
-#include "common/record/mp.h"
-
 bool held_by_claim(const struct sriov *s, const char *addr)
 {
 	char name[PCI_ADDR_SIZE];
@@ -14,11 +12,10 @@ bool held_by_claim(const struct sriov *s, const char *addr)
 bool held_state_named(const struct sriov *s, const char *name, struct vf_state *ret)
 {
 	const struct packed *state = prepared_state(s->host.prepared, name);
-	struct mp_cursor bytes = mp_cursor(state ? state->bytes : NULL);
 	struct err err;
 
 	/* this process has packed it, so it needs no check */
-	return state && rec_unpack(&rec_vf_state, &bytes, ret, &err) == 0;
+	return state && rec_from_packed(&rec_vf_state, state, ret, &err) == 0;
 }
 
 bool held_state(const struct sriov *s, const char *addr, struct vf_state *ret)

@@ -5,6 +5,8 @@ apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
   name: ciliumnetworkdriverclusterconfigs.cilium.io
+  labels:
+    app.kubernetes.io/version: v2alpha1
 spec:
   group: cilium.io
   scope: Cluster

@@ -107,6 +107,15 @@ selects its own name, under which a node publishes the VFs until it has applied 
 device.driver == "{{ $driver }}" && device.attributes["{{ $driver }}"].pool {{ if rest $pools }}in {{ toJson $pools }}{{ else }}== "{{ first $pools }}"{{ end }}
 {{- end }}
 
+{{- /* The labels of a network's class, by which "kubectl netclaim pods" knows it. The argument is as for netclaim.selector. */}}
+{{- define "netclaim.classLabels" }}
+{{- $labels := dict "netclaim-network" (last .) }}
+{{- range (first .).Values.networks }}
+{{- if and (eq (toString .name) (last $)) .vfPool }}{{ $_ := set $labels (print "netclaim-vf-pool/" .vfPool) "true" }}{{ end }}
+{{- end }}
+{{- toYaml $labels }}
+{{- end }}
+
 {{- /* Prints the address of statd's metrics: that of extraArgs, or else the one that monitoring/podmonitor.yaml expects. */}}
 {{- define "netclaim.metricsAddress" }}
 {{- $address := "127.0.0.1:9109" }}

@@ -46,6 +46,7 @@ kind: DeviceClass
 metadata:
   name: {{ $name }}.multus.{{ $driver }}
   labels:
+    {{- include "netclaim.classLabels" (list $ (toString $name)) | nindent 4 }}
     netclaim-beside-multus: {{ $beside | default false | quote }} # for "kubectl netclaim pods"
 spec:
   extendedResourceName: {{ $driver }}/{{ $name }}.multus

@@ -6,45 +6,12 @@
 {{- $driver := .Values.driverName }}
 {{- if include "netclaim.configuresNodes" . }}
 {{- $definition := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io" }}
-{{- if and $definition .Values.networks (not (contains "\"networks\":" (toJson $definition.spec))) }}
-{{- fail "the cluster's definition of CiliumNetworkDriverClusterConfig has no networks, and Helm updates no definition: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
-{{- end }}
-{{- if and $definition (hasKey (.Values.nodeConfig | default dict) "nodesViaEth0") (not (contains "\"nodesViaEth0\":" (toJson $definition.spec))) }}
-{{- fail "the cluster's CRDs would drop nodesViaEth0: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
-{{- end }}
-{{- /* Routes have had an mtu for longer, so a search for the name would not do. */}}
-{{- $hasMTU := false }}
-{{- range dig "spec" "versions" list $definition }}
-{{- $hasMTU = or $hasMTU (dig "schema" "openAPIV3Schema" "properties" "spec" "properties" "spec" "properties" "networks" "items" "properties" "mtu" false .) }}
+{{- /* Cilium's definition has no label, and serves the long form. */}}
+{{- $installed := dig "metadata" "labels" "app.kubernetes.io/version" "0.0.0" $definition }}
+{{- if and $definition (or .Values.networks (hasKey (.Values.nodeConfig | default dict) "nodesViaEth0")) (semverCompare (print "<" .Chart.AppVersion) $installed) }}
+{{- fail "the cluster's CRDs are not those of this release and could drop fields, and Helm updates no CRD: run kubectl apply --server-side --force-conflicts -f k8s/crds" }}
 {{- end }}
 {{- range .Values.networks }}
-{{- if and $definition .mtu (not $hasMTU) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop mtu: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (or .nodeSelector .exclude .address) (not (contains "\"exclude\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop nodeSelector, exclude and address: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (or .shared $.Values.sharedNetworks) (not (contains "\"sharedNetworks\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop shared and sharedNetworks: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (or .definitions (eq (toString .type) "bridge")) (not (contains "\"definitions\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs lack definitions and the type bridge: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (eq (toString .type) "infiniband") (not (contains "\"infiniband\"" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs lack the type infiniband: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (or .discovery .advertisedRoutes) (not (contains "\"advertisedRoutes\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop discovery and advertisedRoutes: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition (or .macSpoofCheck .replacesResource (contains "staysDown" (toJson .parameters))) (not (contains "\"macSpoofCheck\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop macSpoofCheck, replacesResource and staysDown: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition .vfPool (not (contains "\"vfPool\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop vfPool: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
-{{- if and $definition .gateways (not (contains "\"gateways\":" (toJson $definition.spec))) }}
-{{- fail (printf "network %s: the cluster's CRDs would drop gateways: run kubectl apply --server-side --force-conflicts -f k8s/crds" .name) }}
-{{- end }}
 {{- if and .shared (or (has .type (list "sriov" "nic" "infiniband")) (eq (toString .mode) "passthru")) }}
 {{- fail (printf "network %s: shared is not supported with the types sriov, nic and infiniband or with mode passthru, where each pod needs a device of its own" .name) }}
 {{- end }}
@@ -78,6 +45,8 @@ apiVersion: resource.k8s.io/v1
 kind: DeviceClass
 metadata:
   name: {{ $name }}.{{ $driver }}
+  labels:
+    {{- include "netclaim.classLabels" (list $ (toString $name)) | nindent 4 }}
 spec:
   extendedResourceName: {{ $driver }}/{{ $name }}
   selectors:

@@ -10,18 +10,10 @@ $1 == "class" && index($0, driver) {
 	network_of[$2] = $2
 	if ($3 == "")
 		lacks_resource[$2]
-	if (match($0, /\.pool *== *"[^"]*"/) && split(substr($0, RSTART, RLENGTH), parts, "\"")) {
-		network_of[$2] = parts[2]
-		if (!index($0, "||"))
-			is_by_pool[$2]
-	}
-	# The chart's class of a network with a vfPool lists the network, and then its VF pools.
-	if (match($0, /\.pool in \["[^]]*"\]/) && split(substr($0, RSTART, RLENGTH), parts, "\"") && index($2, parts[2] ".") == 1) {
-		network_of[$2] = parts[2]
+	if ((pool_of_class = labelled_network($4)) != "" || (NF == 5 && (pool_of_class = selected_pool($5)) != "")) {
+		network_of[$2] = pool_of_class
 		is_by_pool[$2]
-		for (i = 4; i in parts; i += 2)
-			if (!is_vf_pool_of[parts[2], parts[i]]++)
-				vf_pools[parts[2]] = vf_pools[parts[2]] SUBSEP parts[i]
+		add_vf_pools(pool_of_class, $4)
 	}
 	if ($3 !~ /\.multus$/) {
 		names[++n_names] = $2
@@ -29,4 +21,24 @@ $1 == "class" && index($0, driver) {
 	}
 	if (!is_known[network_of[$2]]++)
 		known_networks = known_networks (known_networks == "" ? "" : ", ") network_of[$2]
+}
+
+# labels: "KEY=VALUE," for each
+function labelled_network(labels) {
+	return match("," labels, /,netclaim-network=[^,]*/) ? substr("," labels, RSTART + 18, RLENGTH - 18) : ""
+}
+
+function add_vf_pools(network, labels,    list, i, name) {
+	for (i = split(labels, list, ","); i > 0; i--) {
+		name = list[i]
+		if (sub(/^netclaim-vf-pool\//, "", name) && sub(/=.*/, "", name) && !is_vf_pool_of[network, name]++)
+			vf_pools[network] = SUBSEP name vf_pools[network]
+	}
+}
+
+# Only the selector of the examples counts. Any other may mean something else.
+function selected_pool(selector,    parts) {
+	gsub(/[ \t\n]/, "", selector)
+	split(selector, parts, "\"")
+	return selector == "device.driver==\"" driver "\"&&device.attributes[\"" driver "\"].pool==\"" parts[6] "\"" ? parts[6] : ""
 }

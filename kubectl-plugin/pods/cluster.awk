@@ -54,7 +54,7 @@ $1 == "status" {
 	for (i = 8; i <= NF; i++)
 		addresses[entry] = addresses[entry] (i > 8 ? "," : "") $i
 }
-# NetworkHealthy is the node's verdict on a running pod. Releases up to 0.6.0 write only the other conditions.
+# NetworkHealthy is the node's verdict on a running pod.
 $1 == "condition" && $2 == "False" && $6 == "NetworkHealthy" { is_failing[entry]; problems[entry] = "" }
 $1 == "condition" && ($2 == "False" || $3 ~ /^(Impaired|AddressConflict|LeaseLost)$|Outdated$/) && problems[entry] == "" {
 	problems[entry] = $3 ": " $4
@@ -63,17 +63,11 @@ $1 == "condition" && ($2 == "False" || $3 ~ /^(Impaired|AddressConflict|LeaseLos
 }
 # Some problems leave the reason at Ready, and are listed only in data.Problems.
 $1 == "problems" { n_listed[entry] = $2 }
-$1 == "condition" && $3 == "Ready" && ((entry in n_listed) ? n_listed[entry] > 0 : is_problem_of_old_release($4)) { lacks[entry] = $4 }
-$1 == "condition" && $6 == "Ready" && $3 != "Ready" && (entry in n_listed) && n_listed[entry] > 0 { lacks[entry] = $3 ": " $4 }
+$1 == "condition" && ($3 == "Ready" || $6 == "Ready") && n_listed[entry] > 0 { lacks[entry] = ($3 == "Ready" ? "" : $3 ": ") $4 }
 $1 == "condition" && $3 ~ /^Not(Attached|Prepared)$/ { is_in_use = 0 }
 # An ipvlan and a receive queue have the address of their adapter, and a dummy link is in no LAN.
 $1 == "mac" && is_in_use && $2 ~ /[1-9a-f]/ && $3 !~ /^(dummy|rxQueue)$/ && $4 != "ipvlan" {
 	mac_of[entry] = $2
 	place = mac_place[entry] = pool[entry] SUBSEP $5 SUBSEP $2
 	holders[place, ++n_holders[place]] = user
-}
-
-# Releases up to 0.6.0 write no data.Problems. These are all their messages that name no problem.
-function is_problem_of_old_release(message) {
-	return message != "" && message !~ /^(Device is ready|leasing RX queue |its ipvlan mode is |BPF programs of the host were detached:)/
 }

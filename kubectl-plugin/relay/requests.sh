@@ -21,9 +21,8 @@ serve_list() {
 		"$command":/apis/cilium.io/v2alpha1/ciliumnetworkdrivernodeconfigs\?*)
 		kube get --raw "$1"
 		;;
-	# Release 0.6.0 judges pods itself. It also asks for 1,000 slices at a time, which do not fit into statd's container.
 	"$command":/api/v1/pods\?fieldSelector=status.phase=*) kube get --raw "$1" ;;
-	report:/apis/resource.k8s.io/v1/resourceslices\?*) kube get --raw "$(printf '%s\n' "$1" | sed 's/&limit=1000/\&limit=20/')" ;;
+	report:/apis/resource.k8s.io/v1/resourceslices\?*) kube get --raw "$1" ;;
 	*) refuse_request ;;
 	esac
 }
@@ -59,8 +58,8 @@ serve_request() {
 			kube_in_time exec -i --namespace="$own_namespace" "$run-$2" -c statctl -- statctl agent --runtime-dir=/host/run/netclaim
 		;;
 	test:touch:[1-9]*) kube annotate --overwrite --namespace="$own_namespace" pod "$run-$2" "netclaim-retry=${3:-1}" ;;
-	test:view:netclaim-*) # with the empty list, a statctl of release 0.6.0 pings no host
-		printf '{"viewOfPods": "%s-", "peers": []}\n' "$run" | kube_in_time exec -i --namespace="$home" "$2" -c statd -- statctl agent
+	test:view:netclaim-*)
+		printf '{"viewOfPods": "%s-"}\n' "$run" | kube_in_time exec -i --namespace="$home" "$2" -c statd -- statctl agent
 		;;
 	test:clean: | plan:clean:) delete_own_pods "$run" ;;
 	*) refuse_request ;;

@@ -169,7 +169,7 @@ static int read_answer(int fd, const struct rec_desc *desc, void *result, struct
 	cleanup_free char *answer = xcalloc(1, MAX_ANSWER + 1);
 	const ssize_t n = recv(fd, answer, MAX_ANSWER, MSG_DONTWAIT);
 	char *body = answer + sizeof(struct outcome);
-	struct mp_cursor cursor = mp_cursor(body);
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct outcome outcome;
 	size_t size;
 
@@ -184,11 +184,10 @@ static int read_answer(int fd, const struct rec_desc *desc, void *result, struct
 		return -1;
 	}
 	if (outcome.kind != ERR_NONE ||
-		mp_scan(&(struct mp_scan){0}, body, size, MAX_ANSWER, err) != 1 ||
-		mp_check(body, size, err) < 0)
+		mp_read(&doc, body, size, MAX_ANSWER, err) != (ssize_t)size)
 		return err_set(err, ERR_INTERNAL,
 			"the child in the namespace has sent an invalid answer");
-	return rec_unpack(desc, &cursor, result, err);
+	return rec_unpack(desc, &doc.root, result, err);
 }
 
 /* The kill cannot hit another process: a child whose socket is still open has not exited, so its ID is not in use again. */

@@ -22,14 +22,3 @@ size_t query_set_size(const struct ruleset_set *set);
  * to->listener stays unset. */
 void query_listener(const struct connection *c, const struct ip_prefix *address, int ifindex,
 	struct netns_findings *to);
-
-struct tcp_connection {
-	struct ip_prefix address, peer;
-	uint16_t port, peer_port;
-};
-struct tcp_connections {
-	struct tcp_connection *v;
-	size_t n;
-};
-/* Adds the open connections whose local port has a listener: about 8000 of each family at most. */
-void query_accepted(struct tcp_connections *to);

@@ -24,7 +24,6 @@
 #include "common/netdev/netlink/nl.h"
 #include "common/wire/direct_spans.h"
 #include "netnsd/tables/answer_marks.h"
-#include "netnsd/tables/answer_takeover.h"
 #include "netnsd/tables/tables.h"
 
 #define CORRECTED ANSWER_TABLE_CHAIN
@@ -245,16 +244,11 @@ static int commit_table(struct answer_rules *r, const struct strmap *links, stru
 	drop_lone_address(r);
 	for (int attempt = 0; attempt < 4 && exists >= 0; attempt++) {
 		const bool keeps_flows = exists > 0 && attempt < 2 && r->addresses.n > 0;
-		const bool is_earlier =
-			keeps_flows && (nft_has_chain(r->nft, "correct-answers") ||
-					       nft_has_chain(r->nft, "correct-source"));
 
 		nft_begin_opened(
 			r->nft, exists, keeps_flows && nft_has_chain(r->nft, CORRECTED));
 		if (r->addresses.n > 0)
 			add_rules(r, links, attempt % 2 ? ALL_SOCKETS : WILDCARD_SOCKETS);
-		if (is_earlier)
-			answer_takeover_add(r);
 		if (nft_commit(r->nft, "CONFIG_NF_TABLES_INET", err) == 0)
 			return 0;
 		exists = nft_open(r->nft, NFPROTO_INET, NULL, err);

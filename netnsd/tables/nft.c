@@ -407,21 +407,6 @@ struct nft_set nft_add_flow_set(
 	return added;
 }
 
-void nft_add_flow(
-	struct nft *nft, const struct nft_set *to, const struct buf *key, unsigned timeout_s)
-{
-	struct nlmsghdr *message = message_begin(nft, NFT_MSG_NEWSETELEM, NLM_F_CREATE);
-	struct nftnl_set_elem *element = allocated(nftnl_set_elem_alloc());
-	struct nftnl_set *set = set_new(nft, to);
-
-	(void)nftnl_set_elem_set(element, NFTNL_SET_ELEM_KEY, key->data, (uint32_t)key->len);
-	nftnl_set_elem_set_u64(element, NFTNL_SET_ELEM_TIMEOUT, timeout_s * UINT64_C(1000));
-	nftnl_set_elem_add(set, element);
-	nftnl_set_elems_nlmsg_build_payload(message, set);
-	message_end(nft, message);
-	nftnl_set_free(set);
-}
-
 static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_size,
 	const struct buf *keys, uint32_t flags)
 {

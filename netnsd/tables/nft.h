@@ -94,8 +94,6 @@ struct nft_set nft_add_set(
 #define NFT_MAX_FLOWS 65535
 struct nft_set nft_add_flow_set(
 	struct nft *nft, const char *name, bool is_v6, enum nft_flow key, unsigned timeout_s);
-void nft_add_flow(
-	struct nft *nft, const struct nft_set *to, const struct buf *key, unsigned timeout_s);
 
 /* --- rules -------------------------------------------------------------------------------- */
 

@@ -102,7 +102,7 @@ static bool has_unknown_ranges(const struct row *row)
 
 /* A node keeps ranges that the ledger does not have: the ledger was lost or restored from a backup, or its
  * NodeConfig was made by hand. If the ledger gives any of them to another node they are retired, so that
- * the other node loses them. Ranges that several NodeConfigs have, as release 0.2.0 made them, are nobody's. */
+ * the other node loses them. Ranges that several NodeConfigs have, as Cilium's operator makes them, are nobody's. */
 static void adopt_ranges(struct division *d)
 {
 	cleanup_ip_set struct ip_set all = {0}, contested = {0};

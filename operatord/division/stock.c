@@ -4,7 +4,7 @@
 #include "common/kube/objects/address_parts.h"
 #include "common/record/json_member.h"
 
-/* For addressesPerNode and for pods that wait. Releases after 0.2.0 accept 64 ranges, for both families. */
+/* For addressesPerNode and for pods that wait. statd accepts 64 ranges, for both families. */
 #define MAX_SPANS_IF_NEEDED 24
 /* Waiting pods of a node that count at a time. A compromised node could name any number. */
 #define MAX_WAITING         256
@@ -106,7 +106,7 @@ bool draws_from(const struct row *row, const struct supply *supply)
 	       (!(row->is_down || is_emptying(row)) || supply->per_node);
 }
 
-/* A node that reports its addresses in use is newer than release 0.2.0. While it does not report, it
+/* While a node does not report its addresses in use, as with Cilium's CRD, it
  * keeps the number of spans that it has. */
 size_t max_spans(const struct row *row, const struct supply *supply)
 {

@@ -5,7 +5,7 @@
 
 #include "operatord/world/world.h"
 
-/* Of a node in a supply: release 0.2.0 accepts 16 ranges in a pool. */
+/* Of a node in a supply: few ranges keep its NodeConfig small. */
 #define MAX_SPANS 8
 
 struct stock {

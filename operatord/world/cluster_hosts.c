@@ -7,8 +7,6 @@
 static const char too_many[] =
 	"nodesViaEth0: the addresses of nodes and Services need more than 256 routes, so pods reach some nodes through the network's interface: list the nodes' address blocks in clusterSubnets instead";
 _Static_assert(MAX_SERVICE_SPANS == 256, "the message names the limit");
-static const char forbidden[] =
-	"nodesViaEth0: the operator may not read the EndpointSlice default/kubernetes, so pods may reach the API server through the network's interface: apply k8s/operator, or update the chart";
 
 JSON_MASK(slice_metadata_mask, {"name", NULL}, {"resourceVersion", NULL});
 JSON_MASK(slice_mask, {"metadata", &slice_metadata_mask}, {"endpoints", NULL});
@@ -97,7 +95,7 @@ void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_ser
 {
 	cleanup_ip_set struct ip_set passed = {0};
 	const bool fits = add_hosts(h, MAX_SERVICE_SPANS - of_services->n, &passed);
-	const char *problem = !fits ? too_many : h->is_forbidden ? forbidden : NULL;
+	const char *problem = fits ? NULL : too_many;
 
 	if (problem && problem != h->problem)
 		LOG(WARN, NO_FIELDS, "%s", problem);

@@ -16,7 +16,6 @@ struct cluster_hosts {
 	bool is_wanted;          /* a ClusterConfig leaves nodesViaEth0 on */
 	struct ip_set endpoints; /* of the API server */
 	bool has_slice;          /* the running or last list has reported its EndpointSlice */
-	bool is_forbidden;       /* the operator may not read that EndpointSlice */
 	struct ip_set of_api_server, of_nodes; /* the addresses that the annotation has now */
 	uint64_t not_before_ms;                /* when these two sets may change again */
 	char *alone, *with_services; /* the two annotations; NULL: there is no address */

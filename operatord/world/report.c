@@ -54,12 +54,6 @@ static const json_t *networks_of(const json_t *status)
 
 /* --- the report --------------------------------------------------------------------------- */
 
-/* Release 0.5.0 says "address pool lan" for "network lan". */
-static const char *without_noun(const char *lack)
-{
-	return str_has_prefix(lack, "network ") ? lack + strlen("network") : lack;
-}
-
 /* Whether each problem in lacks, a list with semicolons, also occurs in before. */
 static bool had_all_messages(const char *before, const char *lacks)
 {
@@ -67,7 +61,7 @@ static bool had_all_messages(const char *before, const char *lacks)
 	char *rest = copy;
 
 	for (const char *lack; (lack = strsep(&rest, ";"));)
-		if (!strstr(before, without_noun(lack + strspn(lack, " "))))
+		if (!strstr(before, lack + strspn(lack, " ")))
 			return false;
 	return *lacks;
 }
@@ -85,7 +79,7 @@ static bool is_cut_off(const json_t *lack)
 	return str_equal(text_at(lack, "code"), LACK_CUT_OFF);
 }
 
-/* Whether the node lacks only what it lacked before the last change, beside pods that are cut off. Release 0.5.0 reports no codes. */
+/* Whether the node lacks only what it lacked before the last change, beside pods that are cut off. Cilium's CRD drops the codes. */
 static bool lacked_all(const json_t *object, const json_t *applied)
 {
 	const char *codes = find_annotation(object, ANNOTATION_LACKED_CODES);

@@ -456,7 +456,6 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 		return;
 	}
 	if (source == SOURCE_API_SERVER) {
-		w->hosts.is_forbidden = false;
 		if (!w->hosts.has_slice)
 			cluster_hosts_read_slice(&w->hosts, NULL);
 		return;

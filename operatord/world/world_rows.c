@@ -75,7 +75,7 @@ void row_drop_if_unused(struct world *w, struct row *row)
 	row_free(row);
 }
 
-/* Release 0.2.0 copied the spec unchanged, with the whole ranges. */
+/* Cilium's operator copies the spec unchanged, with the whole ranges. */
 bool row_has_variant(const struct row *row, const struct variant *v)
 {
 	return row->exists &&

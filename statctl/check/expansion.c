@@ -24,6 +24,21 @@ static char *pool_condition(const json_t *networks, const char *name)
 	return pools.n > 1 ? xasprintf("in [\"%s\"]", listed) : xasprintf("== \"%s\"", name);
 }
 
+/* As netclaim.classLabels of the chart. */
+static json_t *class_labels(const json_t *networks, const char *name)
+{
+	json_t *labels = json_pack("{ss}", "netclaim-network", name);
+
+	JSON_FOR_EACH (entry, networks) {
+		cleanup_free char *key =
+			xasprintf("netclaim-vf-pool/%s", text_at(entry, "vfPool"));
+
+		if (str_equal(text_at(entry, "name"), name) && *text_at(entry, "vfPool"))
+			(void)json_object_set_new(labels, key, json_string("true"));
+	}
+	return labels;
+}
+
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver)
 {
 	const json_t *networks =
@@ -44,8 +59,9 @@ void add_classes_of_networks(json_t *classes, const json_t *node_config, const c
 			config);
 
 		(void)json_object_set_new(classes, name,
-			json_pack("{ss ss s{ss} so}", "apiVersion", "resource.k8s.io/v1",
-				"kind", "DeviceClass", "metadata", "name", name, "spec", spec));
+			json_pack("{ss ss s{ss so} so}", "apiVersion", "resource.k8s.io/v1",
+				"kind", "DeviceClass", "metadata", "name", name, "labels",
+				class_labels(networks, pool), "spec", spec));
 	}
 }
 

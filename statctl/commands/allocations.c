@@ -10,7 +10,7 @@
 
 enum alloc_state alloc_state(const struct alloc_row *a)
 {
-	switch (alloc_row_state(a)) {
+	switch (a->state.v) {
 	case STATE_HELD: return ALLOC_HELD;
 	case STATE_PREPARING: return ALLOC_PREPARING;
 	case STATE_ATTACHING: return ALLOC_ATTACHING;
@@ -41,10 +41,9 @@ const char *alloc_state_name(enum alloc_state state)
 	return names[state];
 }
 
-/* An older statd has no list. */
 char *alloc_problems(const struct alloc_row *a)
 {
-	return a->problems.n > 0 ? problems_describe(a, PROBLEM_LOST, PROBLEM_NO_LEASE) : xstrdup_opt(alloc_row_problem(a));
+	return problems_describe(a, PROBLEM_LOST, PROBLEM_NO_LEASE);
 }
 
 enum tint alloc_tint(const struct alloc_row *a)

@@ -79,7 +79,7 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 {
 	const bool needs_no_sandbox = alloc_state(a) == ALLOC_PREPARED && config_driver(a->config);
 	const char *waits = problem_find(a, PROBLEM_NAME_TAKEN) || problem_find(a, PROBLEM_RESTART_NEEDED) ? "you to create the pod again" : problem_find(a, PROBLEM_LOST) ? "its device, which is lost, to come back" : needs_no_sandbox ? NULL : steps[alloc_state(a)].waits;
-	const char *note = a->problems.n > 0 ? problem_text(a, PROBLEM_INCOMPLETE) : a->note;
+	const char *note = problem_text(a, PROBLEM_INCOMPLETE);
 	cleanup_free char *problems = alloc_problems(a);
 	const struct history_entry *e = find_history(f, a->claim_uid);
 	const char *client_mac = learnt_of(a->config)->client_mac;
@@ -342,7 +342,7 @@ static void show_rescue(const struct device_row *d, const struct facts *f)
 	bool is_unfinished = false;
 
 	LIST_FOR_EACH (const struct alloc_row, a, &f->rows.allocations)
-		is_unfinished |= strcmp(a->device_name, d->name) == 0 && a->unfinished.v;
+		is_unfinished |= strcmp(a->device_name, d->name) == 0 && row_is_unfinished(a);
 	if (is_unfinished && manager)
 		output_field("rescue", TINT_NONE,
 			"correct the cause, then 'systemctl restart netclaim-%s': the device is restored at once, and pods keep theirs",
@@ -357,7 +357,7 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 	static char note[] = "its manager does not report the device any more: no other claim can get it";
 	const struct device_row *d = LIST_FIND(&f->rows.devices, name, r->operands[0]);
 	const struct alloc_row *user = LIST_FIND(&f->rows.allocations, device_name, r->operands[0]);
-	const bool not_clean = !d && user && user->not_clean;
+	const bool not_clean = !d && user && problem_find(user, PROBLEM_NOT_CLEAN);
 	struct device_row missing;
 
 	/* a device that a claim has, and its manager does not report any more */
@@ -429,7 +429,6 @@ int run_explain(struct statctl *s, const struct request *request, struct err *er
 		statctl_call(s, API_STATUS, NULL, &f.status, err) == 0 &&
 		statctl_call(s, API_HISTORY, NULL, &f.history, err) == 0) {
 		(void)statctl_call(s, API_POOLS, NULL, &f.pools, &ignored);
-		/* an older statd has none */
 		(void)statctl_call(s, API_MONITORS, NULL, &f.monitors, &ignored);
 		status = explain(request, &f, err);
 	}

@@ -16,6 +16,7 @@
 #include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
+#include <yaml.h>
 
 #include "common/base/util.h"
 #include "common/record/json_member.h"
@@ -103,8 +104,7 @@ void output_json_line(json_t *tree)
 }
 
 /* Whether any YAML reader takes the text for itself: it begins with a letter, has no character with a
- * meaning, and is no word for a boolean or null. All other texts are quoted as in JSON, which YAML
- * includes. */
+ * meaning, and is no word for a boolean or null. All other texts are quoted. */
 static bool is_plain_yaml(const char *text)
 {
 	static const char *const words[] = {
@@ -121,66 +121,67 @@ static bool is_plain_yaml(const char *text)
 	return true;
 }
 
-static void put_yaml_text(const char *text)
+static void emit(yaml_emitter_t *emitter, yaml_event_t *event, int is_made)
 {
-	json_auto_t *string = NULL;
-
-	if (is_plain_yaml(text)) {
-		(void)fputs(text, stdout);
-		return;
-	}
-	string = json_string(text);
-	put_json(string, JSON_ENCODE_ANY);
+	if (is_made)
+		(void)yaml_emitter_emit(emitter, event); /* output_flush() reports a failed write */
 }
 
-static bool has_yaml_lines(const json_t *node)
+static void emit_scalar(yaml_emitter_t *emitter, const char *text, size_t len, bool is_plain)
 {
-	return json_object_size(node) > 0 || json_array_size(node) > 0;
+	yaml_event_t e;
+
+	emit(emitter, &e, yaml_scalar_event_initialize(&e, NULL, NULL, (const yaml_char_t *)text, (int)len, is_plain, !is_plain,
+		is_plain ? YAML_PLAIN_SCALAR_STYLE : YAML_DOUBLE_QUOTED_SCALAR_STYLE));
 }
 
-static void put_yaml(const json_t *node, int indent, bool is_in_line);
-
-/* The value of a member or element, after its key or dash. */
-static void put_yaml_value(const json_t *node, int indent)
+static void emit_node(yaml_emitter_t *emitter, const json_t *node)
 {
-	if (has_yaml_lines(node)) {
-		(void)putchar('\n');
-		put_yaml(node, indent, false);
-		return;
-	}
-	(void)putchar(' ');
-	if (json_is_string(node))
-		put_yaml_text(json_string_value(node));
-	else
-		put_json(node, JSON_ENCODE_ANY);
-	(void)putchar('\n');
-}
+	const char *text = json_string_value(node);
+	yaml_event_t e;
 
-/* The lines of an object or list. The first one is already indented if is_in_line. */
-static void put_yaml(const json_t *node, int indent, bool is_in_line)
-{
-	JSON_FOR_EACH (value, node) {
-		printf("%*s-", indent, "");
-		if (json_object_size(value) > 0) {
-			(void)putchar(' ');
-			put_yaml(value, indent + 2, true);
-		} else {
-			put_yaml_value(value, indent + 2);
+	if (json_is_array(node)) {
+		emit(emitter, &e, yaml_sequence_start_event_initialize(&e, NULL, NULL, true, YAML_BLOCK_SEQUENCE_STYLE));
+		JSON_FOR_EACH (value, node)
+			emit_node(emitter, value);
+		emit(emitter, &e, yaml_sequence_end_event_initialize(&e));
+	} else if (json_is_object(node)) {
+		emit(emitter, &e, yaml_mapping_start_event_initialize(&e, NULL, NULL, true, YAML_BLOCK_MAPPING_STYLE));
+		JSON_FOR_EACH_MEMBER (key, value, node) {
+			emit_scalar(emitter, key, strlen(key), is_plain_yaml(key));
+			emit_node(emitter, value);
 		}
+		emit(emitter, &e, yaml_mapping_end_event_initialize(&e));
+	} else if (text) {
+		emit_scalar(emitter, text, json_string_length(node), strlen(text) == json_string_length(node) && is_plain_yaml(text));
+	} else {
+		cleanup_free char *json = json_dumps(node, JSON_ENCODE_ANY);
+
+		emit_scalar(emitter, json, strlen(json), true);
 	}
-	JSON_FOR_EACH_MEMBER (key, value, node) {
-		printf("%*s", is_in_line ? 0 : indent, "");
-		is_in_line = false;
-		put_yaml_text(key);
-		(void)putchar(':');
-		put_yaml_value(value, json_is_array(value) ? indent : indent + 2);
-	}
+}
+
+/* All characters beyond ASCII are escaped, so none can change what a terminal shows. */
+static void put_yaml(const json_t *tree)
+{
+	yaml_emitter_t emitter;
+	yaml_event_t e;
+
+	if (!yaml_emitter_initialize(&emitter))
+		out_of_memory();
+	yaml_emitter_set_output_file(&emitter, stdout);
+	yaml_emitter_set_width(&emitter, -1);
+	emit(&emitter, &e, yaml_stream_start_event_initialize(&e, YAML_UTF8_ENCODING));
+	emit(&emitter, &e, yaml_document_start_event_initialize(&e, NULL, NULL, NULL, true));
+	emit_node(&emitter, tree);
+	emit(&emitter, &e, yaml_document_end_event_initialize(&e, true));
+	yaml_emitter_delete(&emitter);
 }
 
 void output_tree(enum output_format format, json_t *tree)
 {
-	if (format == OUTPUT_YAML && has_yaml_lines(tree)) {
-		put_yaml(tree, 0, false);
+	if (format == OUTPUT_YAML) {
+		put_yaml(tree);
 	} else {
 		put_json(tree, JSON_INDENT(2));
 		(void)putchar('\n');

@@ -191,8 +191,7 @@ static void add_node(
 		plan_findings_add(&report->requirements, CHECK_NOT_MADE,
 			"the operator would replace or delete a NodeConfig that was made by hand; copy the pools that you still need to the value nodeConfig",
 			node->name);
-	if (job->is_configured && node->plan && node->plan->is_complete.v &&
-		!node->plan->has_statd.v)
+	if (job->is_configured && node->plan && !node->plan->has_statd.v)
 		plan_findings_add(&report->findings, CHECK_NOT_MADE,
 			"statd does not answer, so the node's running pods are unknown",
 			node->name);

@@ -584,7 +584,6 @@ static void plan_all(struct node_planning *n)
 		xcalloc(pools->pools.n + 1, sizeof(*each_pool));
 	cleanup_strlist struct strlist sections = {0};
 
-	n->plan.is_complete = (struct rec_bool){true, true};
 	n->before = n->present.config.spec ? json_incref(n->present.config.spec)
 					   : default_settings();
 	list_present_pools(n);

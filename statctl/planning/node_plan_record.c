@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/planning/node_plan_record.h"
 
-#include "common/record/json_member.h"
-
-#define WHY_OF_OLD_AGENT                                                                       \
-	"the node's statctl is too old to plan running pods and changed fields: name a newer image with --image"
-
 #define TEXT(s, m, name, flags) REC_STR(struct s, m, name, flags, 0, NULL, NULL)
 #define TEXTS(s, m, name)       REC_STRLIST(struct s, m, name, REC_OPTIONAL, 0, NULL, NULL)
 #define FLAG(s, m, name)        REC_BOOL(struct s, m, name, REC_OPTIONAL, NULL)
@@ -51,7 +46,6 @@ static RECORD(rec_planned_pod, struct planned_pod, "a planned pod", NULL, NULL,
 	TEXTS(planned_pod, new_addresses, "newAddresses"));
 
 RECORD(rec_node_plan, struct node_plan, "a node's plan", NULL, NULL,
-	FLAG(node_plan, is_complete, "isComplete"),
 	LIST(node_plan, pools, "pools", planned_pool),
 	LIST(node_plan, pods, "pods", planned_pod),
 	LIST(node_plan, unchecked, "unchecked", unchecked_field),
@@ -70,132 +64,16 @@ enum check_result planned_result(const struct check_verdict *verdict)
 	return verdict ? verdict->result.v : CHECK_NOT_MADE;
 }
 
-/* --- the members of release 0.6.0 --------------------------------------------------------- */
-
-/* That plugin reads no verdict of a pod and no unchecked field, so the network's verdict stands for them. */
-static json_t *encode_old_verdict(const struct node_plan *plan, const struct planned_pool *pool)
-{
-	enum check_result result = planned_result(pool->verdict);
-	const char *reason = pool->verdict ? pool->verdict->reason : NULL;
-
-	LIST_FOR_EACH (const struct planned_pod, pod, &plan->pods)
-		if (result == CHECK_GOOD && str_equal(pod->pool, pool->name) &&
-			planned_result(pod->verdict) != CHECK_GOOD) {
-			result = CHECK_NOT_MADE;
-			reason =
-				"a running pod may not start again: a newer kubectl-netclaim says why";
-		}
-	if (result == CHECK_GOOD && pool->unchecked.n + plan->unchecked.n > 0) {
-		result = CHECK_NOT_MADE;
-		reason = "a changed field cannot be tried: a newer kubectl-netclaim names it";
-	}
-	return json_pack("{ss ss*}", "result", check_result_names[result], "reason", reason);
-}
-
 json_t *node_plan_encode(const struct node_plan *plan)
 {
-	json_t *networks = json_object(), *present = json_object(), *pods = json_object();
-
-	LIST_FOR_EACH (const struct planned_pool, pool, &plan->pools) {
-		if (pool->is_planned.v && pool->is_network.v)
-			(void)json_object_set_new(
-				networks, pool->name, encode_old_verdict(plan, pool));
-		if (pool->is_present.v)
-			(void)json_object_set_new(present, pool->name,
-				json_pack("{so* sb}", "settings",
-					pool->settings ? packed_open(pool->settings) : NULL,
-					"isOffered", pool->is_offered.v));
-	}
-	LIST_FOR_EACH (const struct planned_pod, pod, &plan->pods) {
-		if (!json_object_get(pods, pod->pool))
-			(void)json_object_set_new(pods, pod->pool, json_array());
-		(void)json_array_append_new(json_object_get(pods, pod->pool),
-			json_sprintf("%s/%s", pod->namespace, pod->name));
-	}
-	return json_pack("{so so so sb sb so}", "networks", networks, "present", present,
-		"pods", pods, "hasNRI", plan->has_nri_socket.v, "hasCilium", plan->has_cilium.v,
-		"node", rec_encode(&rec_node_plan, plan));
-}
-
-static struct rec_bool flag_at(const json_t *object, const char *name)
-{
-	const json_t *member = json_object_get(object, name);
-
-	return (struct rec_bool){json_is_true(member), json_is_boolean(member)};
-}
-
-static struct check_verdict *new_verdict(enum check_result result, const char *reason)
-{
-	struct check_verdict *verdict = xcalloc(1, sizeof(*verdict));
-
-	*verdict = check_verdict_make(result, reason);
-	return verdict;
-}
-
-static struct planned_pool *pool_named(struct node_plan *plan, const char *name)
-{
-	struct planned_pool *known = LIST_FIND(&plan->pools, name, name);
-
-	if (known)
-		return known;
-	LIST_ADD(&plan->pools, (struct planned_pool){.name = xstrdup(name)});
-	return &plan->pools.v[plan->pools.n - 1];
-}
-
-static void decode_old_pools(const json_t *answer, struct node_plan *ret)
-{
-	JSON_FOR_EACH_MEMBER (name, verdict, json_object_get(answer, "networks")) {
-		const enum check_result result = check_result_parse(text_at(verdict, "result"));
-		struct planned_pool *pool = pool_named(ret, name);
-
-		pool->is_network = pool->is_planned = (struct rec_bool){true, true};
-		pool->verdict = result == CHECK_GOOD
-					? new_verdict(CHECK_NOT_MADE, WHY_OF_OLD_AGENT)
-					: new_verdict(result, text_at(verdict, "reason"));
-	}
-	JSON_FOR_EACH_MEMBER (name, present, json_object_get(answer, "present")) {
-		const json_t *settings = json_object_get(present, "settings");
-		struct planned_pool *pool = pool_named(ret, name);
-
-		pool->is_present = (struct rec_bool){true, true};
-		pool->is_offered = flag_at(present, "isOffered");
-		if (json_is_object(settings)) {
-			pool->is_network = pool->is_present;
-			pool->settings = packed_take(json_deep_copy(settings));
-		}
-	}
-}
-
-static void decode_old_pods(const json_t *answer, struct node_plan *ret)
-{
-	JSON_FOR_EACH_MEMBER (pool, pods, json_object_get(answer, "pods"))
-		JSON_FOR_EACH (pod, pods) {
-			const char *full_name = json_string_value(pod);
-			const char *slash = full_name ? strchr(full_name, '/') : NULL;
-
-			if (slash)
-				LIST_ADD(&ret->pods,
-					(struct planned_pod){
-						.namespace = xmemdup0(
-							full_name, (size_t)(slash - full_name)),
-						.name = xstrdup(slash + 1),
-						.pool = xstrdup(pool),
-						.verdict = new_verdict(
-							CHECK_NOT_MADE, WHY_OF_OLD_AGENT)});
-		}
+	return json_pack("{so}", "node", rec_encode(&rec_node_plan, plan));
 }
 
 int node_plan_decode(const json_t *answer, struct node_plan *ret, struct err *err)
 {
 	const json_t *record = json_object_get(answer, "node");
 
-	if (record)
-		return rec_decode(&rec_node_plan, record, REC_LENIENT, "node", NULL, ret, err);
-	if (!json_is_object(json_object_get(answer, "networks")))
+	if (!record)
 		return err_set(err, ERR_INVALID, "the node's answer is no plan");
-	decode_old_pools(answer, ret);
-	decode_old_pods(answer, ret);
-	ret->has_nri_socket = flag_at(answer, "hasNRI");
-	ret->has_cilium = flag_at(answer, "hasCilium");
-	return 0;
+	return rec_decode(&rec_node_plan, record, REC_LENIENT, "node", NULL, ret, err);
 }

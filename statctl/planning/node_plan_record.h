@@ -29,8 +29,7 @@ struct planned_pool {
 	struct rec_bool is_network;
 	/* Now. All are unset if the node lacks it, or if no statd runs. */
 	struct rec_bool is_present, is_offered;
-	struct packed
-		*settings; /* of a network: network_settings(); NULL before release 0.6.0 */
+	struct packed *settings; /* of a network: network_settings() */
 	/* Afterwards. All are unset if is_planned is not true. */
 	struct rec_bool is_planned;
 	struct check_verdict
@@ -61,8 +60,6 @@ struct planned_pod {
 };
 
 struct node_plan {
-	/* false: it is from a release up to 0.6.0, which has planned neither pods nor fields */
-	struct rec_bool is_complete;
 	struct REC_LIST(struct planned_pool) pools;
 	struct REC_LIST(struct planned_pod) pods;
 	struct unchecked_fields unchecked; /* of the spec, outside its networks and pools */
@@ -80,14 +77,7 @@ void node_plan_fini(struct node_plan *plan);
 /* The verdict, which is "not checked" for NULL. */
 enum check_result planned_result(const struct check_verdict *verdict);
 
-/*
- * The agent's answer, which the caller owns. It has the record as "node", and these members for the plugin of 0.6.0:
- *
- *	networks   name -> {result, reason}
- *	present    name -> {settings, isOffered}
- *	pods       name -> ["namespace/pod", ...]
- *	hasNRI, hasCilium
- */
+/* The agent's answer, which the caller owns. */
 json_t *node_plan_encode(const struct node_plan *plan);
-/* Also reads the answer of release 0.6.0; nothing of that is good. *ret must be zeroed. */
+/* *ret must be zeroed. */
 int node_plan_decode(const json_t *answer, struct node_plan *ret, struct err *err);

@@ -169,18 +169,15 @@ static void add_pod(const struct node_subject *n, const struct planned_pod *pod)
 	const struct check_verdict *of_pool = n->pool ? n->pool->verdict : NULL;
 	cleanup_free char *name = xasprintf("%s/%s", pod->namespace, pod->name);
 	const enum check_result result = planned_result(pod->verdict);
-	const bool lacks_offer = !n->is_planned || planned_result(of_pool) == CHECK_BAD;
 	struct plan_subject *s = n->subject;
 
 	for (size_t i = 0; i < pod->new_defaults.n; i++)
 		plan_findings_add(&s->new_defaults, CHECK_GOOD, pod->new_defaults.v[i], name);
 	if (pod->harm)
 		plan_findings_add(&s->findings, CHECK_BAD, pod->harm, n->node->name);
-	/* release 0.6.0 plans no pod, but none starts without its network */
-	if (result == CHECK_BAD || (lacks_offer && !n->node->plan->is_complete.v)) {
+	if (result == CHECK_BAD) {
 		strlist_add(&s->stopping, name);
-		if (n->is_planned && result == CHECK_BAD &&
-			!str_equal(reason_of(pod->verdict), reason_of(of_pool)))
+		if (n->is_planned && !str_equal(reason_of(pod->verdict), reason_of(of_pool)))
 			plan_findings_add(
 				&s->why_stopping, CHECK_BAD, reason_of(pod->verdict), name);
 		return;
@@ -238,7 +235,7 @@ static void add_pools(struct plan_report *report, const struct planned_node *nod
 	if (node->config)
 		LIST_FOR_EACH (const struct pool, pool, &node->config->spec.pools.pools)
 			subject_named(report, pool->name)->stays = true;
-	if (!node->plan || !node->plan->is_complete.v)
+	if (!node->plan)
 		return;
 	LIST_FOR_EACH (const struct planned_pool, pool, &node->plan->pools) {
 		struct plan_subject *s = subject_named(report, pool->name);
@@ -262,10 +259,6 @@ void plan_report_add_node(struct plan_report *report, const struct planned_node 
 	if (!node->plan)
 		return;
 	add_unchecked(&report->findings, &node->plan->unchecked, node->name);
-	if (!node->plan->is_complete.v)
-		plan_findings_add(&report->findings, CHECK_NOT_MADE,
-			"the node's statctl is too old to plan pools of the long form: name a newer image with --image",
-			node->name);
 }
 
 /* --- the result --------------------------------------------------------------------------- */

@@ -17,9 +17,7 @@ int present_node_read(struct statctl *s, struct present_node *ret, struct err *e
 	if (statctl_call(s, API_POOLS, NULL, &ret->pools, err) < 0 ||
 		statctl_call(s, API_STATUS, NULL, &ret->status, err) < 0)
 		return -1;
-	if (statctl_call(s, API_CONFIG, NULL, &ret->config, err) < 0)
-		return err->kind == ERR_NO_METHOD ? 0 : -1;
-	return 0;
+	return statctl_call(s, API_CONFIG, NULL, &ret->config, err);
 }
 
 void present_node_fini(struct present_node *node)

@@ -12,7 +12,7 @@ struct present_node {
 	struct table_list_result rows;
 	struct pools_result pools;
 	struct status_result status;
-	struct config_result config; /* zero for a statd of release 0.6.0 or earlier */
+	struct config_result config;
 };
 
 /* *ret must be zeroed. Call present_node_fini() also after a failure. */

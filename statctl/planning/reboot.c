@@ -83,7 +83,6 @@ static void forget_sandbox(struct alloc_row *row)
 {
 	row->state.v = STATE_HELD;
 	row->state.set = true;
-	row->unfinished = (struct rec_bool){0};
 	free(take_ptr(row->sandbox_id));
 	if (!row->config)
 		row->config = xcalloc(1, sizeof(*row->config));

@@ -74,7 +74,7 @@ static void ask_for_pools(struct wave *w)
 				"netclaim does not answer on this node: %s", err.message);
 }
 
-/* A plugin or a node of release 0.6.0 has no view, and what depends on it is not checked. */
+/* What depends on a view that cannot be read is not checked. */
 static void ask_for_views(struct wave *w)
 {
 	struct err ignored;

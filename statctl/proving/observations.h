@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* What `test` asks of `statctl agent` in a pod and on that pod's node, and the answers. An agent of 0.6.0 sends only some fields. */
+/* What `test` asks of `statctl agent` in a pod and on that pod's node, and the answers. */
 
 #include "common/record/rec.h"
 

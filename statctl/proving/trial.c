@@ -59,8 +59,7 @@ static char *why_skipped(const struct network_traits *traits, const struct pool_
 	const struct trial_budget *budget)
 {
 	if (!pool || !pool->settings)
-		return xstrdup(
-			"the node does not have this network yet, or runs a netclaim older than 0.6.0");
+		return xstrdup("the node does not have this network yet");
 	if (pool->why_unavailable)
 		return xstrdup(pool->why_unavailable);
 	if (traits->has_fixed_address)

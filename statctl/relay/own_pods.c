@@ -78,7 +78,7 @@ static char *why_not_started(
 			*text_at(ended, "message") ? text_at(ended, "message")
 			: *text_at(status, "message")
 				? text_at(status, "message")
-				: "check that its image is that of netclaim 0.6.0 or later, for this node's architecture");
+				: "check that its image is that of netclaim, for this node's architecture");
 	if (str_is_one_of(text_at(waiting, "reason"), hopeless, ARRAY_SIZE(hopeless)))
 		return xasprintf(
 			"%s: %s", text_at(waiting, "reason"), text_at(waiting, "message"));

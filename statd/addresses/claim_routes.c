@@ -473,30 +473,18 @@ static bool prefers_default_route(const struct device_config *config)
 	return config_interface(config)->default_route.v == DEFAULT_ROUTE_PREFERRED;
 }
 
-/* Older releases did not use borrowed_gateway(). An update of netclaim must not move a running pod's connections
- * to it, so a pod of such a release, which lacks awaits_gateway, gets no preferred default route from it. */
-static bool keeps_old_default(const struct address_source *source,
-	const struct device_config *before, const struct device_config *config, bool v6)
+/* The pod's connections stay on their links until defaultRoute changes. */
+static bool stays_without_default(const struct device_config *config, bool v6)
 {
-	return before && prefers_default_route(before) && prefers_default_route(config) &&
-	       !has_own_routes(before) && lacks_default_route(before, v6) &&
-	       !learnt_of(before)->awaits_gateway.v && borrowed_gateway(source, config, v6);
+	return learnt_of(config)->without_default[v6].v;
 }
 
-static void note_awaited_gateway(const struct address_source *source,
-	const struct device_config *before, struct device_config *config)
+static void end_staying(const struct device_config *before, struct device_config *config)
 {
-	bool awaits = false;
-
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
-		awaits |= lacks_default_route(config, rec_ip_is_v6(option->address));
-	awaits &= source->network && prefers_default_route(config) && !has_own_routes(config) &&
-		  !address_pool_has_ranges(source->pool) &&
-		  !keeps_old_default(source, before, config, false) &&
-		  !keeps_old_default(source, before, config, true);
-	if (awaits != learnt_of(config)->awaits_gateway.v)
-		config_learnt(config)->awaits_gateway = (struct rec_bool){awaits, awaits};
+	if (config->learnt && (!before || config_interface(before)->default_route.v !=
+						  config_interface(config)->default_route.v))
+		memset(config->learnt->without_default, 0,
+			sizeof(config->learnt->without_default));
 }
 
 static void complete_routes(const struct address_source *source, const struct strlist *gateways,
@@ -519,35 +507,24 @@ static void complete_routes(const struct address_source *source, const struct st
 		const bool v6 = is_ipv6(gateways->v[i]);
 
 		if (!lacks_default_route(config, v6) ||
-			keeps_old_default(source, before, config, v6))
+			(stays_without_default(config, v6) &&
+				borrowed_gateway(source, config, v6)))
 			continue;
 		add_default_route(config, gateways->v[i]);
 		config_learnt(config)->routes = (struct rec_bool){true, true};
 	}
 }
 
-/* Older releases did not add the route of add_offered_default(). An update of netclaim must not move a running pod's
- * connections to another link, so such a pod gets the route only when defaultRoute changes. */
-static bool runs_without_default(
-	const struct device_config *before, const struct device_config *config, bool v6)
-{
-	return before && before->routes.n > 0 && !has_own_routes(before) &&
-	       config_router(before, v6) && lacks_default_route(before, v6) &&
-	       config_interface(before)->default_route.set &&
-	       config_interface(before)->default_route.v ==
-		       config_interface(config)->default_route.v;
-}
-
 /* The routes of the address pool have replaced the offer's, but defaultRoute asks for its default route. If a lease has
  * classless routes and none is a default route, the server offers none (RFC 3442). */
-static void add_offered_default(const struct address_result *offer,
-	const struct device_config *before, bool v6, struct device_config *config)
+static void add_offered_default(
+	const struct address_result *offer, bool v6, struct device_config *config)
 {
 	const char *router = router_in_routes(offer, v6, false);
 	struct route_option *route;
 
 	if (!router || !wants_default_route(config) || !lacks_default_route(config, v6) ||
-		config->routes.n >= MAX_LINK_ROUTES || runs_without_default(before, config, v6))
+		config->routes.n >= MAX_LINK_ROUTES || stays_without_default(config, v6))
 		return;
 	add_default_route(config, router);
 	route = &config->routes.v[config->routes.n - 1];
@@ -608,6 +585,7 @@ void routes_describe(const struct address_source *source, const struct device_co
 
 	if (config_driver(config)) /* the pod's program does the routing */
 		return;
+	end_staying(before, config);
 	list_gateways(source, config, &gateways);
 	set_routers(source, &gateways, config);
 	take_written_routes(source->pool, config);
@@ -618,10 +596,9 @@ void routes_describe(const struct address_source *source, const struct device_co
 			if (is_outside_pool(source->pool, config, v6))
 				keep_family(before, v6, config);
 			else
-				add_offered_default(source->offer, before, v6, config);
+				add_offered_default(source->offer, v6, config);
 	}
-	config_use_default_gateways(before, config);
-	note_awaited_gateway(source, before, config);
+	config_use_default_gateways(config);
 	if (source->pool && source->pool->discovery.v)
 		add_discovery_routes(config);
 }
@@ -684,8 +661,7 @@ bool config_ignores_gateway(const struct device_config *config, const char *gate
 	return !gets_known_addresses(config) && !is_slaac_gateway(config, gateway);
 }
 
-static void use_default_gateway(
-	const struct device_config *before, const char *gateway, struct device_config *config)
+static void use_default_gateway(const char *gateway, struct device_config *config)
 {
 	const bool is_of_slaac = is_slaac_gateway(config, gateway);
 	struct route_option route = {
@@ -694,8 +670,7 @@ static void use_default_gateway(
 	/* the route is added before a router has advertised the subnet */
 	if (is_of_slaac && !is_neighbor(config, &route.gateway->prefix))
 		route.on_link = (struct rec_bool){true, true};
-	/* Older releases ignored the gateway with SLAAC. An update must not move a running pod's connections to it. */
-	if (is_of_slaac ? before && !has_route(before, &route)
+	if (is_of_slaac ? stays_without_default(config, true)
 			: config_interface(config)->addresses.n == 0) {
 		rec_fini(&rec_route_option, &route);
 		return;
@@ -706,13 +681,36 @@ static void use_default_gateway(
 	LIST_ADD(&config->routes, route);
 }
 
-void config_use_default_gateways(
-	const struct device_config *before, struct device_config *config)
+void config_use_default_gateways(struct device_config *config)
 {
 	const struct strlist *gateways = &learnt_of(config)->default_gateways;
 
 	for (size_t i = 0; i < gateways->n; i++)
-		use_default_gateway(before, gateways->v[i], config);
+		use_default_gateway(gateways->v[i], config);
+}
+
+static bool has_address(const struct device_config *config, bool v6)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (rec_ip_is_v6(option->address) == v6)
+			return true;
+	return false;
+}
+
+bool routes_miss_default(const struct device_config *config, bool v6)
+{
+	const char *annotated = first_of_family(&learnt_of(config)->default_gateways, v6);
+	const bool has_router = config->routes.n > 0 && config_router(config, v6) &&
+				config_interface(config)->default_route.set;
+
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (route_is_default(route) && route_is_ipv6(route) == v6)
+			return false;
+	if (annotated && is_slaac_gateway(config, annotated))
+		return true;
+	return !has_own_routes(config) && lacks_default_route(config, v6) &&
+	       (has_router || (prefers_default_route(config) && has_address(config, v6)));
 }
 
 /* Whether the link has addresses of the gateway's family, and no way to the gateway. */

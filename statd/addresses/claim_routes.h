@@ -41,9 +41,10 @@ bool routes_may_have_default(
 void routes_describe_mtu(const struct address_result *offer, struct device_config *config);
 
 /* Replaces the default routes by those of the pod's annotation, as soon as the device has an address, or at once if it
- * has only SLAAC. before: as for routes_describe(). */
-void config_use_default_gateways(
-	const struct device_config *before, struct device_config *config);
+ * has only SLAAC. */
+void config_use_default_gateways(struct device_config *config);
+/* Whether a link lacks a default route of this family, although a new pod with its parameters could get one. */
+bool routes_miss_default(const struct device_config *config, bool v6);
 /* Whether this gateway of the annotation will never get its route. */
 bool config_ignores_gateway(const struct device_config *config, const char *gateway);
 #define DEFAULT_ROUTE_IS_OUTSIDE                                                               \

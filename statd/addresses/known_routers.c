@@ -176,8 +176,7 @@ int known_routers_load(struct known_routers *list, int dir_fd, struct err *err)
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : err_errno(err, errno, KNOWN_ROUTERS_FILE);
-	if (text_read(fd, KNOWN_ROUTERS_FILE, MAX_BYTES, &text, err) < 0 ||
-		text_to_utf8(KNOWN_ROUTERS_FILE, &text, err) < 0)
+	if (text_read(fd, KNOWN_ROUTERS_FILE, MAX_BYTES, &text, err) < 0)
 		return -1;
 	array = json_loadb(text.len ? text.data : "", text.len, JSON_REJECT_DUPLICATES, &where);
 	if (!array)

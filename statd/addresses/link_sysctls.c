@@ -53,7 +53,8 @@ static void add_default(struct netns_sysctl *to, const struct device_config *c,
 		add(to, family, leaf, value, true);
 }
 
-bool link_has_routers_second(const struct device_config *c)
+/* Whether advertised routers come right behind a preferred default route of the link. */
+static bool link_has_routers_second(const struct device_config *c)
 {
 	LIST_FOR_EACH (const struct route_option, route, &c->routes)
 		if (route_is_ipv6(route) && route_is_default(route) && !route->table.v)
@@ -75,7 +76,7 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 	if (i->default_route.v == DEFAULT_ROUTE_NONE || config_refuses_routes(c))
 		add_default(to, c, SYSCTL_IPV6, "accept_ra_defrtr", "0");
 	else
-		add_default(to, c, SYSCTL_IPV6, SYSCTL_ROUTER_METRIC, advertised_metric(c));
+		add_default(to, c, SYSCTL_IPV6, "ra_defrtr_metric", advertised_metric(c));
 	if (i->addressing.v != ADDRESSING_SLAAC)
 		return;
 	add_default(to, c, SYSCTL_IPV6, "accept_ra", "2"); /* also if the pod forwards */

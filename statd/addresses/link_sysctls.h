@@ -9,10 +9,6 @@
 /* Whether the claim gives the link addresses of IPv6, or may do so. */
 bool link_needs_ipv6(const struct device_config *c);
 
-#define SYSCTL_ROUTER_METRIC "ra_defrtr_metric"
-/* Whether advertised routers come right behind a preferred default route of the link. */
-bool link_has_routers_second(const struct device_config *c);
-
 /* Whether netclaim puts the row's interface into a pod, and that interface leads to other hosts. A dummy leads nowhere, and
  * the first member of a bond stands for the bond. */
 bool link_is_wired(const struct alloc_row *row);

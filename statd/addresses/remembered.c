@@ -74,8 +74,7 @@ int remembered_load(struct remembered *m, int dir_fd, struct err *err)
 
 	if (fd < 0)
 		return errno == ENOENT ? 0 : err_errno(err, errno, REMEMBERED_FILE);
-	if (text_read(fd, REMEMBERED_FILE, REMEMBERED_MAX_BYTES, &text, err) < 0 ||
-		text_to_utf8(REMEMBERED_FILE, &text, err) < 0)
+	if (text_read(fd, REMEMBERED_FILE, REMEMBERED_MAX_BYTES, &text, err) < 0)
 		return -1;
 	return remembered_parse(m, text.data, text.len, err);
 }

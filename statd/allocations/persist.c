@@ -19,8 +19,7 @@ static void collect_rows(const struct statd *s, const char *claim_uid, struct cl
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
 		struct alloc_row saved = *row;
 
-		saved.problems.v = NULL;
-		saved.problems.n = 0;
+		saved.problem = NULL; /* it follows from the list */
 		LIST_ADD(&ret->devices, saved);
 	}
 	for (; at; at = table_index_next(at, MONITOR_BY_CLAIM))
@@ -45,37 +44,6 @@ static int write_or_remove(struct statd *s, struct claim_record *record, struct 
 		return records_remove(&s->records, record->uid, err);
 	}
 	return records_write(&s->records, record, err);
-}
-
-static int64_t version_of_row(const struct alloc_row *row)
-{
-	const struct device_config *c = row->config;
-
-	if (learnt_of(c)->address_space || config_interface(c)->stays_down.v ||
-		learnt_of(c)->guards_only_mac.v ||
-		(row->filter && row->filter->anti_spoofing.v == GUARDS_MAC))
-		return RECORD_VERSION;
-	if (alloc_row_is_on_bridge(row))
-		return RECORD_VERSION_ONE_SPACE;
-	if (c &&
-		(config_interface(c)->source_routing_only.v || config_withholds_lease(c) ||
-			config_queue(c)->netkit.v || (c->learnt && c->learnt->has_plain_id.v) ||
-			packet_rules_use_from(&c->packets.ingress, TRANSPORTS_WITH_PORTS) ||
-			packet_rules_use_from(&c->packets.egress, TRANSPORTS_WITH_PORTS)))
-		return RECORD_VERSION_ONE_SPACE;
-	if (row->filter || (c && (packet_filter_field(&c->packets) ||
-					 (c->learnt && c->learnt->pool_filters.v))))
-		return RECORD_VERSION_FILTERED;
-	return RECORD_VERSION_UNFILTERED;
-}
-
-static int64_t version_of(const struct claim_record *record)
-{
-	int64_t version = RECORD_VERSION_UNFILTERED;
-
-	LIST_FOR_EACH (const struct alloc_row, row, &record->devices)
-		version = MAX(version, version_of_row(row));
-	return version;
 }
 
 static void watch_space(struct statd *s);
@@ -109,11 +77,11 @@ static void watch_space(struct statd *s)
 
 int record_write(struct statd *s, const char *claim_uid, struct err *err)
 {
-	struct claim_record record = {.uid = (char *)(uintptr_t)claim_uid};
+	struct claim_record record = {
+		.version = {RECORD_VERSION, true}, .uid = (char *)(uintptr_t)claim_uid};
 	int rc;
 
 	collect_rows(s, claim_uid, &record);
-	record.version = (struct rec_int){version_of(&record), true};
 	rc = write_or_remove(s, &record, err);
 	free(record.devices.v);
 	free(record.monitors.v);
@@ -200,7 +168,7 @@ void status_follow_rows(struct statd *s, const struct claim_ref *claim, unsigned
 	size_t n = 0;
 
 	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim->uid) {
-		if (alloc_row_of(at)->unfinished.v)
+		if (row_is_unfinished(alloc_row_of(at)))
 			continue;
 		rows = xrealloc(rows, n + 1, sizeof(*rows));
 		rows[n++] = alloc_row_of(at);
@@ -222,7 +190,7 @@ bool status_follow_claim(struct statd *s, const char *claim_uid, unsigned delay_
 		const struct claim_ref claim = row_claim(alloc_row_of(at));
 
 		/* a device whose free has failed loses the entry that calls it ready */
-		if (alloc_row_of(at)->unfinished.v &&
+		if (row_is_unfinished(alloc_row_of(at)) &&
 			!problem_find(alloc_row_of(at), PROBLEM_FAILED))
 			continue;
 		status_follow_rows(s, &claim, delay_ms);

@@ -38,16 +38,9 @@ static void restore_end(struct statd *s);
 
 /* --- the node's records ------------------------------------------------------------------- */
 
-static void load_row(const struct claim_record *record, struct alloc_row *row)
+static void load_row(struct alloc_row *row)
 {
-	if (record->version.v == 1)
-		row->state.set = false;
-	alloc_row_migrate(row);
-	problems_load(row);
-	/* version 1 took a device from a status for prepared, and never set it up again */
-	if (record->version.v == 1 && row->state.v == STATE_PREPARED && !row->ready_ms.set &&
-		!row->has_left.v)
-		row->state.v = STATE_HELD;
+	problems_show_failure(row);
 	if (!row->problem &&
 		(row->state.v == STATE_ATTACHING || row->state.v == STATE_DETACHING))
 		row_set_problem(row, "the driver ended while attaching or detaching it");
@@ -62,7 +55,7 @@ static void make_way_for(struct statd *s, const struct alloc_row *row)
 	cleanup_buf struct buf key = BUF_INIT;
 	const struct alloc_row *there = table_get(s->tables.allocations, row_key(row, &key));
 
-	if (there && there->unfinished.v && !row->unfinished.v)
+	if (there && row_is_unfinished(there) && !row_is_unfinished(row))
 		(void)table_delete(s->tables.allocations, key.data);
 }
 
@@ -90,9 +83,10 @@ static void on_record(void *ctx, struct claim_record *record)
 
 	monitors_restore(s, record);
 	LIST_FOR_EACH (struct alloc_row, row, &record->devices) {
-		load_row(record, row);
-		row_adopt(&s->config.spec, row);
-		is_interrupted |= row->unfinished.v;
+		load_row(row);
+		if (record->is_migrated)
+			row_adopt(&s->config.spec, row);
+		is_interrupted |= row_is_unfinished(row);
 		is_status_due |= row->state.v == STATE_RELEASING;
 		insert_recorded(s, record->uid, row);
 	}
@@ -224,7 +218,7 @@ static bool is_of_ended_command(const struct statd *s, const struct claim *claim
 	       !records_has(&s->records, claim->metadata->uid);
 }
 
-/* Releases up to 0.6.0 leave a command's addresses only in the status of its claim. */
+/* Without a file of names, only the status of a command's claim has its addresses. */
 static void remember_from_status(struct statd *s, const struct claim *claim)
 {
 	struct ended_command command = {.spec = &s->config.spec};

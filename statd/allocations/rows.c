@@ -61,7 +61,7 @@ bool row_is_in_a_sandbox(const struct alloc_row *row)
 
 bool row_is_visiting(const struct alloc_row *row)
 {
-	return row->unfinished.v && row_is_in_a_sandbox(row);
+	return row_is_unfinished(row) && row_is_in_a_sandbox(row);
 }
 
 /* Its manager has answered an attach, whatever has happened since. */
@@ -88,7 +88,7 @@ bool row_is_from_boot(const struct alloc_row *row)
 
 bool row_is_attached(const struct statd *s, const struct alloc_row *row, const char *sandbox_id)
 {
-	return row->state.v == STATE_ATTACHED && !row->not_restored.v &&
+	return row->state.v == STATE_ATTACHED && !problem_find(row, PROBLEM_NOT_RESTORED) &&
 	       str_equal(row->sandbox_id, sandbox_id) &&
 	       sandbox_netns(&s->sandboxes, sandbox_id) >= 0;
 }
@@ -156,12 +156,9 @@ bool row_put(struct statd *s, struct alloc_row *row)
 
 void row_enter_state(struct alloc_row *row, enum allocation_state state)
 {
-	const bool is_unfinished = state_is_unfinished(state);
-
 	row->state.v = state;
 	row->state.set = true;
 	row->state_ms = (struct rec_int){wall_ms(), true};
-	row->unfinished = (struct rec_bool){is_unfinished, is_unfinished};
 	if (!row->ready_ms.set && (state == STATE_PREPARED || state == STATE_ATTACHED))
 		row->ready_ms = row->state_ms;
 	if (state == STATE_ATTACHED)
@@ -172,15 +169,14 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
 	(void)problem_set(row, PROBLEM_ALTERED, NULL);
-	row->is_cut_off = (struct rec_bool){0};
+	row->is_cut_off = row->has_old_routes = (struct rec_bool){0};
 	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 }
 
 void row_set_problem(struct alloc_row *row, const char *problem)
 {
 	(void)problem_set(row, PROBLEM_FAILED, problem);
-	(void)problem_set(row, PROBLEM_NAME_TAKEN,
-		problem && strstr(problem, NAME_COLLISION) ? problem : NULL);
+	(void)problem_set(row, PROBLEM_NAME_TAKEN, NULL);
 	(void)problem_set(row, PROBLEM_NOT_RESTORED, NULL);
 }
 

@@ -521,7 +521,7 @@ void rows_result(const struct tables *tables, const char *claim_uid, struct clai
 {
 	*ret = (struct claim_prepare_result){0};
 	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_CLAIM, claim_uid) {
-		if (row->unfinished.v || !row->request || !row->dra_pool)
+		if (row_is_unfinished(row) || !row->request || !row->dra_pool)
 			continue;
 		if (!ret->pod_claim_name)
 			ret->pod_claim_name = xstrdup_opt(row->pod_claim_name);

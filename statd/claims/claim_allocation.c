@@ -352,7 +352,7 @@ int own_configs_merge(const struct own_configs *configs, const struct pool *pool
 		parameters_add_defaults(&item->config, pool ? pool->parameters : NULL, err) < 0 ||
 		parameters_settle(&item->config, err) < 0)
 		return -1;
-	config_use_default_gateways(NULL, &item->config);
+	config_use_default_gateways(&item->config);
 	return check_merged(&item->config, err);
 }
 

@@ -26,7 +26,7 @@ bool row_has_running_pod(const struct alloc_row *row)
 {
 	if (row->attached_ms.set)
 		return true;
-	if (row->unfinished.v || !row->ready_ms.set)
+	if (row_is_unfinished(row) || !row->ready_ms.set)
 		return false;
 	if (row->sandbox_id && *row->sandbox_id)
 		return problem_find(row, PROBLEM_LOST) != NULL;

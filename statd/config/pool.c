@@ -349,16 +349,7 @@ static int ranges_have(const char *ranges, int64_t number)
 /* The number of a virtual function; -1: the device is none. */
 static int64_t function_number(const struct device *device)
 {
-	struct mp_cursor c;
-	struct mp_value v;
-
-	if (!device->attributes)
-		return -1;
-	c = mp_cursor(device->attributes->bytes);
-	if (!mp_find(&c, "vfID") || !mp_find(&c, "int"))
-		return -1;
-	v = mp_next(&c);
-	return v.type == MP_INT ? v.number : -1;
+	return packed_int(device->attributes, "vfID", "int");
 }
 
 /* "pf0#0-3", as the SR-IOV device plugin names some functions of pf0. */
@@ -388,28 +379,14 @@ static bool list_has(const struct strlist *list, int field, const char *value, c
 /* Whether one of the device's alternatives to the field's attribute is in the list. */
 static bool has_alternative(const struct strlist *list, int field, const struct device *device)
 {
-	struct mp_cursor c;
-	struct mp_value texts;
+	cleanup_mp_doc struct mp_doc doc = {0};
+	const msgpack_object *texts = mp_find(packed_unpack(&doc, device->alternatives), attributes[field]);
 	bool found = false;
 
-	if (!device->alternatives)
-		return false;
-	c = mp_cursor(device->alternatives->bytes);
-	if (!mp_find(&c, attributes[field]))
-		return false;
-	texts = mp_next(&c);
-	for (uint32_t i = 0; !found && texts.type == MP_LIST && i < texts.count; i++) {
-		const struct mp_cursor here = c;
-		const struct mp_value v = mp_next(&c);
-		cleanup_free char *text = NULL;
+	for (uint32_t i = 0; !found && mp_type(texts) == MP_LIST && i < texts->via.array.size; i++) {
+		cleanup_free char *text = mp_strdup(&texts->via.array.ptr[i]);
 
-		if (v.type == MP_TEXT) {
-			text = xmemdup0(v.text.v, v.text.len);
-			found = list_has(list, field, text, device);
-		} else {
-			c = here;
-			mp_skip(&c);
-		}
+		found = text && list_has(list, field, text, device);
 	}
 	return found;
 }
@@ -483,7 +460,7 @@ static bool is_offered(const struct pool *pool, const struct device *device)
 struct manager_hello_result pools_for_managers(const struct pool_list *pools)
 {
 	const struct rec_bool yes = {true, true};
-	struct manager_hello_result result = {.repeats = yes};
+	struct manager_hello_result result = {0};
 
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		if (strlist_has(&pools->pools.v[i].offer, POOL_PHYSICAL))

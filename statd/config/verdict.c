@@ -59,9 +59,8 @@ static json_t *make_network(const struct verdict *v, const json_t *before, const
 	cleanup_free char *now = xasprintf("%08x%s", v->devices_id, text_at(v->settings_ids, name));
 	const char *offered_with = problem ? text_at(before, "offeredWith") : now;
 
-	/* A network that became unavailable while the configuration stayed the same was not lost by a change.
-	 * Release 0.5.0 wrote only the first hash. */
-	if (problem && str_has_prefix(now, offered_with))
+	/* A network that became unavailable while the configuration stayed the same was not lost by a change. */
+	if (problem && (!*offered_with || str_equal(now, offered_with)))
 		offered_with = NULL;
 	return json_pack("{ss ss* ss*}", "name", name, "problem", problem, "offeredWith", offered_with);
 }

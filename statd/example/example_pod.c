@@ -215,8 +215,7 @@ static void on_step_done(void *ctx, const struct err *err, const void *result, i
 	p->call = NULL;
 	if (err) {
 		const bool is_refusal = p->step > TRY_SOCKET && conn_of_step(p) &&
-					err->kind != ERR_BUSY && err->kind != ERR_DEADLINE &&
-					err->kind != ERR_NO_METHOD;
+					err->kind != ERR_BUSY && err->kind != ERR_DEADLINE;
 
 		end_example(p, is_refusal ? EXAMPLE_FAILS : EXAMPLE_UNKNOWN, err);
 		return;

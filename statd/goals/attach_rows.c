@@ -70,7 +70,7 @@ static int check_can_have(
 {
 	cleanup_free char *name = NULL;
 
-	if (row->unfinished.v)
+	if (row_is_unfinished(row))
 		return err_set(err, ERR_UNAVAILABLE, "claim %s/%s is being prepared",
 			row->claim_namespace, row->claim_name);
 	if (row_may_be_of(row, pod->uid) || (row->has_left.v && !row_is_in_a_sandbox(row)))
@@ -219,7 +219,7 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 
 	if (!row_needs_attach(row))
 		return 0;
-	if (row->unfinished.v)
+	if (row_is_unfinished(row))
 		return err_set(err, ERR_UNAVAILABLE,
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
@@ -237,11 +237,6 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 		++*ret_there;
 		return 0;
 	}
-	if (config_is_member(row->config) &&
-		!peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_BONDS))
-		return err_set(err, ERR_UNAVAILABLE,
-			"the manager of device %s knows no bonds: update it to the version of statd",
-			row->device_name);
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
 	if (row_is_in_a_sandbox(row) && strcmp(row->sandbox_id, g->sandbox->id) != 0)

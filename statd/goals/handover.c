@@ -38,15 +38,6 @@ static void note_in_place(struct statd *s, const char *key, const struct alloc_r
 		strlist_add_once(&sandbox_get(&s->sandboxes, row->sandbox_id)->in_place, key);
 }
 
-/* The record of an older release lacks the numbers. */
-static void adopt_files(
-	const struct statd *s, struct alloc_row *row, const struct restore_verdict *v)
-{
-	if (row->files.n == 0 &&
-		row->state.v == (row_needs_attach(row) ? STATE_ATTACHED : STATE_PREPARED))
-		(void)row_give_files(s, row, &v->files);
-}
-
 static void apply_verdict(struct statd *s, const char *key, const struct restore_verdict *v)
 {
 	struct alloc_row row;
@@ -60,7 +51,6 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 		rec_copy(&rec_device, row.prepared, v->device);
 		row.prepared->observe = observe; /* still to be done, or never */
 		set_restore_problem(&row, NULL);
-		adopt_files(s, &row, v);
 		note_in_place(s, key, &row, v);
 		/* without the namespace, the runtime's attach does that */
 		if (row_has_tables_in_pod(&row) && row_is_attached(s, &row, row.sandbox_id))
@@ -77,9 +67,9 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 				F("err", v->error)),
 			"failed to restore allocated device");
 	}
-	if (row.unfinished.v || row.is_cut_off.set)
+	if (row_is_unfinished(&row) || row.is_cut_off.set)
 		(void)settle_soon(s, row.claim_uid);
-	if (!row.unfinished.v &&
+	if (!row_is_unfinished(&row) &&
 		(row_needs_repair(&row) || problem_find(&row, PROBLEM_IMPAIRED)))
 		settle_suspect(s, row.claim_uid,
 			key); /* its manager may find nothing wrong any more */

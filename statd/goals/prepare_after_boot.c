@@ -88,7 +88,6 @@ int plan_review_after_boot(
 {
 	const struct boot_review review = {.config = &s->config,
 		.tables = &s->tables,
-		.has_operator = s->cluster.object.is_operators,
 		.is_from_boot = row_is_from_boot,
 		.why_address_is_gone = why_address_is_gone,
 		.on_stale = report_stale,

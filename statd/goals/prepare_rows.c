@@ -71,30 +71,6 @@ static int check_who_attaches(
 		needs_attach ? "" : "the memlockLimit of ", item->result->device);
 }
 
-/* An older manager would ignore these parameters. */
-static int check_manager(const struct goal *g, const struct plan_item *item, struct err *err)
-{
-	if (!item->reuse && config_interface(&item->config)->source_routing_only.v &&
-		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
-			ABILITY_ANSWERS))
-		return err_set(err, ERR_UNAVAILABLE,
-			"the manager of device %s does not know sourceRoutingOnly: update it to the version of statd",
-			item->result->device);
-	if (!item->reuse && config_queue(&item->config)->netkit.v &&
-		!peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
-			ABILITY_NETKIT))
-		return err_set(err, ERR_UNAVAILABLE,
-			"the manager of device %s does not know rxQueue.netkit: update it to the version of statd",
-			item->result->device);
-	if (item->reuse || (!config_driver(&item->config) && !item->config.rdma.v) ||
-		peer_can(&g->s->peers, peer_role_of_manager(item->manager->name),
-			ABILITY_DRIVERS))
-		return 0;
-	return err_set(err, ERR_UNAVAILABLE,
-		"the manager of device %s knows neither driver nor rdma: update it to the version of statd",
-		item->result->device);
-}
-
 int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err)
 {
 	cleanup_strlist struct strlist given = {0};
@@ -107,9 +83,7 @@ int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *er
 		config_status_changed(&g->s->cluster.status);
 	g->s->address_turns.wants.has_changed = false;
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
-		rc = check_manager(g, &plan->items[i], err) < 0
-			     ? -1
-			     : check_who_attaches(g, &plan->items[i], err);
+		rc = check_who_attaches(g, &plan->items[i], err);
 	return rc;
 }
 
@@ -193,7 +167,7 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 	allocation_take(g, a, &row);
 	if (is_held && (row.pod_absent.v || !row_needs_attach(&row) || row_needs_repair(&row)))
 		a->due = DUE(STEP_RECOVER);
-	if (is_held && !row.not_restored.v)
+	if (is_held && !problem_find(&row, PROBLEM_NOT_RESTORED))
 		row_set_problem(&row, NULL);
 	a->is_from_boot = row_is_from_boot(&row);
 	if (a->is_from_boot)

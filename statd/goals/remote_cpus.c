@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "common/base/log.h"
-#include "common/record/mp.h"
 #include "statd/allocations/rows.h"
 
 /* -1: unknown. */
@@ -14,16 +13,8 @@ static int64_t numa_node_of(const struct statd *s, const struct alloc_row *row)
 {
 	const struct device_row *listed = device_row_get(&s->tables, row->device_name);
 	const struct device *device = listed ? listed->device : row->prepared;
-	struct mp_cursor c;
-	struct mp_value v;
 
-	if (!device || !device->attributes)
-		return -1;
-	c = mp_cursor(device->attributes->bytes);
-	if (!mp_find(&c, "numaNode") || !mp_find(&c, "int"))
-		return -1;
-	v = mp_next(&c);
-	return v.type == MP_INT ? v.number : -1;
+	return device ? packed_int(device->attributes, "numaNode", "int") : -1;
 }
 
 static bool container_has_row(

@@ -97,7 +97,7 @@ static void compare_row(
 {
 	const struct sandbox *sandbox;
 
-	if (!row_is_in_a_sandbox(row) || row->unfinished.v ||
+	if (!row_is_in_a_sandbox(row) || row_is_unfinished(row) ||
 		names_have(listed, row->sandbox_id))
 		return;
 	sandbox = sandbox_find(&s->sandboxes, row->sandbox_id);

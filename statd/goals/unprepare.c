@@ -96,7 +96,7 @@ static void undo(struct goal *g)
 		if (a->can_stay && a->before == STATE_PREPARED) {
 			a->aim = AIM_KEEP;
 			a->due = DUE(STEP_RECOVER) | DUE(STEP_RESUME);
-		} else if (kept->unfinished.v) {
+		} else if (row_is_unfinished(kept)) {
 			continue;
 		}
 		allocation_take(g, a, &row);

@@ -52,7 +52,7 @@ void metrics_answered(
 	calls = &m->operations[operation];
 	while (bucket < METRICS_BUCKETS && seconds > metrics_bounds[bucket])
 		bucket++;
-	calls->results[result == ERR_NO_METHOD ? ERR_NOT_FOUND : result]++;
+	calls->results[result == ERR_NAME_TAKEN ? ERR_CONFLICT : result]++;
 	calls->buckets[bucket]++;
 	calls->sum_ns += took_ns;
 }

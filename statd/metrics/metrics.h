@@ -56,7 +56,7 @@ extern const double metrics_bounds[METRICS_BUCKETS];
 
 struct metrics {
 	struct metrics_calls {
-		uint64_t results[ERR_INTERNAL + 1]; /* ERR_NONE: succeeded. ERR_NO_METHOD counts as ERR_NOT_FOUND. */
+		uint64_t results[ERR_INTERNAL + 1]; /* ERR_NONE: succeeded. ERR_NAME_TAKEN counts as ERR_CONFLICT. */
 		uint64_t buckets[METRICS_BUCKETS + 1]; /* the last: longer than all bounds */
 		uint64_t sum_ns;
 	} operations[OPERATION_MAX];

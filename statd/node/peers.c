@@ -172,13 +172,18 @@ static bool is_same_process(const struct rpc_conn *a, const struct rpc_conn *b)
 }
 
 int peer_connected(
-	struct peers *peers, enum peer_role role, struct rpc_conn *conn, struct err *err)
+	struct peers *peers, enum peer_role role, struct rpc_conn *conn, const char *version, struct err *err)
 {
 	struct peer *p = &peers->peer[role];
 	struct rpc_conn *old = p->conn;
 
 	if (peer_check_user(peers, role, conn, err) < 0)
 		return -1;
+	if (!str_equal(version, NETCLAIM_VERSION)) {
+		(void)err_set(err, ERR_INVALID, "%s has the version %.20s, and statd has " NETCLAIM_VERSION ": restart all daemons of netclaim",
+			peer_role_name(role), version);
+		return log_refusal(role, conn, err);
+	}
 	if (old && old != conn && !is_same_process(old, conn) && rpc_conn_is_alive(old)) {
 		(void)err_set(err, ERR_CONFLICT, "process %d already is this node's %s: stop one of them",
 			(int)rpc_conn_peer(old)->pid, peer_role_name(role));
@@ -201,23 +206,8 @@ void peer_set_left_open(struct peers *peers, enum peer_role role, const char *le
 	str_replace(&peers->peer[role].left_open, left_open);
 }
 
-void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello)
-{
-	unsigned *abilities = &peers->peer[role].abilities;
-
-	*abilities = 0;
-	for (unsigned i = 0; i < ABILITY_MAX; i++)
-		if (strlist_has(&hello->can, ability_names[i]) || (hello->probes.v && i <= ABILITY_DRIVERS))
-			*abilities |= 1u << i;
-}
-
-bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability)
-{
-	return peers->peer[role].n_connections == 0 || peers->peer[role].abilities >> ability & 1;
-}
-
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
-	const struct lacks *lacks, const struct strlist *messages)
+	const struct lacks *lacks)
 {
 	struct peer *p = &peers->peer[role];
 
@@ -228,8 +218,6 @@ void peer_set_notes(struct peers *peers, enum peer_role role, const struct strli
 		LIST_ADD(&p->lacks, *lack);
 		rec_copy(&rec_lack, &p->lacks.v[p->lacks.n - 1], lack);
 	}
-	for (size_t i = 0; lacks->n == 0 && i < messages->n; i++)
-		(void)lacks_add(&p->lacks, NULL, NULL, NULL, "%s", messages->v[i]);
 }
 
 enum peer_role peer_role_of_conn(const struct peers *peers, const struct rpc_conn *conn)

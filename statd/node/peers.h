@@ -32,7 +32,6 @@ struct peer {
 	struct strlist notes; /* from a manager's last inventory */
 	struct lacks lacks; /* those of them that name a part of the configuration which is not in effect */
 	char *left_open;      /* what the kernel cannot restrict for this process, or NULL */
-	unsigned abilities;   /* of a manager: a bit for each enum ability */
 	gid_t group;          /* a process of root must have this group for the role */
 	uint64_t n_connections; /* since the start of statd */
 	bool has_user;        /* the user uid can have the role, too */
@@ -65,7 +64,7 @@ int peer_check_user(const struct peers *peers, enum peer_role role, const struct
  * role, or if a running process has it. A restarted peer may connect before the end of its old
  * connection is read: then the old connection is closed. */
 int peer_connected(
-	struct peers *peers, enum peer_role role, struct rpc_conn *conn, struct err *err);
+	struct peers *peers, enum peer_role role, struct rpc_conn *conn, const char *version, struct err *err);
 /* detail may be NULL. Keeps the detail of "failed" until the peer is registered, because a process
  * that is started anew does not know the reason. */
 void peer_set_state(
@@ -77,12 +76,9 @@ bool peer_is_registered(const struct peer *peer);
 bool peer_is_draining(const struct peer *peer);
 /* Saves what the kernel cannot restrict for the peer, from its hello; NULL: nothing. */
 void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open);
-void peer_set_abilities(struct peers *peers, enum peer_role role, const struct manager_hello *hello);
-/* By its last hello. One that has never connected is taken for able, so that its call fails for the true reason. */
-bool peer_can(const struct peers *peers, enum peer_role role, enum ability ability);
 /* Replaces the peer's notes. They are deleted when it disconnects. */
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
-	const struct lacks *lacks, const struct strlist *messages);
+	const struct lacks *lacks);
 /* Returns the role that the connection had, or PEER_NONE. */
 enum peer_role peer_disconnected(
 	struct peers *peers, const struct rpc_conn *conn, const char *reason);

@@ -12,8 +12,7 @@ static struct rpc_conn *conn_for_example(void *ctx, const struct manager_type *m
 	const struct statd *s = ctx;
 	const enum peer_role role = manager ? peer_role_of_manager(manager->name) : PEER_NETNSD;
 
-	return !manager || peer_can(&s->peers, role, ABILITY_TRY) ? peer_conn(&s->peers, role)
-								  : NULL;
+	return peer_conn(&s->peers, role);
 }
 
 static struct example_node node_of(const struct statd *s)

@@ -9,7 +9,7 @@
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_limits.h"
 
-/* --- the origins of addresses, which release 0.5.0 does not record ------------------------ */
+/* --- the origins of addresses, which an old record or status lacks ------------------------ */
 
 /* Whether the addresses are the `ips` of an annotation. Only these keep the network's addressPool; a claim's own addresses replace it. */
 static bool has_ips(const struct pool *pool, const struct alloc_row *row)

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Completes a row that an earlier release has written, or that was restored from a claim's status.
+ * Completes a row that was migrated from an earlier record, or restored from a claim's status.
  * This is the only place that infers where an address or a parameter has come from.
  */
 

@@ -36,7 +36,7 @@ bool row_stays_in_pool(const struct node_config_spec *spec, const struct tables 
 static char *why_planned_anew(
 	const struct boot_review *r, const struct alloc_row *row, const struct plan_item *anew)
 {
-	char *why = row_outdated_address(r->config, r->has_operator, row);
+	char *why = row_outdated_address(r->config, row);
 
 	if (!why && r->why_address_is_gone)
 		why = r->why_address_is_gone(r->ctx, row);

@@ -12,7 +12,6 @@
 struct boot_review {
 	const struct node_config *config;
 	const struct tables *tables;
-	bool has_operator; /* the configuration may have only the node's part of the ranges */
 	bool (*is_from_boot)(const struct alloc_row *row); /* NULL: all rows are */
 	/* Why an address of the row is no longer the pod's, or NULL. The caller frees it. */
 	char *(*why_address_is_gone)(void *ctx, const struct alloc_row *row);

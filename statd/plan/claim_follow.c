@@ -55,7 +55,6 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 	const struct pool *pool = pool_of_row(spec, row);
 	const struct address_source source = source_of_row(spec, row);
 	const bool refuses_routers = limits_refuse_routers(&spec->pools, row);
-	bool is_second;
 
 	rec_fini(&rec_device_config, ret);
 	rec_copy(&rec_device_config, ret, row->config);
@@ -75,9 +74,6 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 	if (refuses_routers != learnt_of(ret)->no_autoconf.v)
 		config_learnt(ret)->no_autoconf =
 			(struct rec_bool){refuses_routers, refuses_routers};
-	is_second = link_has_routers_second(ret);
-	if (is_second != learnt_of(ret)->has_router_metric.v)
-		config_learnt(ret)->has_router_metric = (struct rec_bool){is_second, is_second};
 	if (rec_equal(&rec_device_config, ret, row->config))
 		return 0;
 	return check_description(row, ret, err);
@@ -139,8 +135,6 @@ static void change_sysctl(struct link_change *change, const struct sysctl_settin
 
 static void change_sysctls(struct alloc_row *row, struct device_config *config)
 {
-	const bool lacks_metric = learnt_of(config)->has_router_metric.v &&
-				  !learnt_of(row->config)->has_router_metric.v;
 	struct netns_sysctl before = {0}, now = {0};
 	struct alloc_row changed = *row;
 
@@ -155,8 +149,7 @@ static void change_sysctls(struct alloc_row *row, struct device_config *config)
 		const struct sysctl_setting *old =
 			find_sysctl(before.settings.v, before.settings.n, wanted);
 
-		if (!old || strcmp(old->value, wanted->value) != 0 ||
-			(lacks_metric && str_equal(wanted->leaf, SYSCTL_ROUTER_METRIC)))
+		if (!old || strcmp(old->value, wanted->value) != 0)
 			change_sysctl(row_change(row), wanted);
 	}
 	free(before.settings.v);

@@ -8,7 +8,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/record/mp.h"
 #include "statd/plan/claim_annotation.h"
 
 #define MAX_SHOWN 8 /* elements of a list in a message */
@@ -376,15 +375,10 @@ void limits_bind_port(const struct pool *pool, const char *namespace,
 
 void limits_bind_vlan(const struct device *device, struct device_config *config)
 {
-	struct mp_cursor c = mp_cursor(device->attributes ? device->attributes->bytes : NULL);
-	struct mp_value vlan;
+	const int64_t vlan = packed_int(device->attributes, ATTRIBUTE_VLAN, "int");
 
-	if (config->vlan.set || !device->attributes || !mp_find(&c, ATTRIBUTE_VLAN) ||
-		!mp_find(&c, "int"))
-		return;
-	vlan = mp_next(&c);
-	if (vlan.type == MP_INT && vlan.number > 0 && vlan.number <= 4094)
-		config->vlan = (struct rec_int){vlan.number, true};
+	if (!config->vlan.set && vlan > 0 && vlan <= 4094)
+		config->vlan = (struct rec_int){vlan, true};
 }
 
 void limits_bind_example(const struct limit *limit, const struct examples *examples,

@@ -86,7 +86,7 @@ int plan_check_mac(const struct plan *plan, const struct plan_rules *rules,
 		other.pool = pool_named(rules, row->logical_pool);
 		if (!is_same_segment(tables, &own, &other))
 			continue;
-		return err_set(err, row->unfinished.v ? ERR_BUSY : ERR_CONFLICT,
+		return err_set(err, row_is_unfinished(row) ? ERR_BUSY : ERR_CONFLICT,
 			"another pod has the MAC address %s; a Deployment with a fixed MAC address needs the strategy Recreate (device %s of claim %s)",
 			mac, row->device_name, row->claim_uid);
 	}

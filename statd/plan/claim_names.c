@@ -77,7 +77,7 @@ bool row_can_renumber(const struct alloc_row *row)
 {
 	return config_name_pattern(row->config) && !row->multus &&
 	       !config_queue(row->config)->netkit.v &&
-	       (!row->sandbox_id || !*row->sandbox_id || row->unfinished.v);
+	       (!row->sandbox_id || !*row->sandbox_id || row_is_unfinished(row));
 }
 
 bool row_name_is_contested(const struct tables *tables, const struct alloc_row *row)

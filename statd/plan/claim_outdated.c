@@ -22,9 +22,8 @@ static bool spans_have(const json_t *spans, struct ip ip)
 	return false;
 }
 
-/* An operator of release 0.6.0 gives a node only its own part of the ranges. Then the subnet decides. */
-static bool ranges_have(const struct node_config *config, bool has_operator,
-	const struct address_pool *pool, const struct rec_ip *address)
+static bool ranges_have(const struct node_config *config, const struct address_pool *pool,
+	const struct rec_ip *address)
 {
 	const json_t *whole = json_object_get(config->whole_ranges, pool->name);
 	cleanup_ip_set struct ip_set own = address_pool_set(pool);
@@ -33,10 +32,7 @@ static bool ranges_have(const struct node_config *config, bool has_operator,
 	if (ip_set_has(&own, ip))
 		return true;
 	ip.space = ip_space_of(pool->address_space);
-	if (whole)
-		return spans_have(whole, ip);
-	return has_operator && !pool->node_local.v &&
-	       pool_subnet_of(pool, &address->prefix).bits;
+	return spans_have(whole, ip);
 }
 
 static bool is_of_ordinal(
@@ -83,8 +79,8 @@ static bool plugin_may_give(const struct address_pool *pool, const struct rec_ip
 	       ip_set_has(&subnets, ip_of(&address->prefix));
 }
 
-static bool source_has(const struct node_config *config, bool has_operator,
-	const struct alloc_row *row, const struct rec_ip *address)
+static bool source_has(const struct node_config *config, const struct alloc_row *row,
+	const struct rec_ip *address)
 {
 	const struct address_pool *pool = source_of_row(&config->spec, row).pool;
 	const enum address_origin origin = config_origin(row->config, address);
@@ -99,7 +95,7 @@ static bool source_has(const struct node_config *config, bool has_operator,
 	reserved = address_pool_range_of_pod(
 		pool, row->claim_namespace, row->pod_name, rec_ip_is_v6(address));
 	return reserved ? is_of_ordinal(reserved, row->pod_name, address)
-			: ranges_have(config, has_operator, pool, address);
+			: ranges_have(config, pool, address);
 }
 
 static struct title title_of_source(
@@ -111,14 +107,13 @@ static struct title title_of_source(
 		    : pool_title_by_name(&config->spec.pools, row->logical_pool);
 }
 
-char *row_outdated_address(
-	const struct node_config *config, bool has_operator, const struct alloc_row *row)
+char *row_outdated_address(const struct node_config *config, const struct alloc_row *row)
 {
 	const struct interface_options *options = config_interface(row->config);
 
 	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
 		if (options->address_pool && config_was_given(row->config, option->address) &&
-			!source_has(config, has_operator, row, option->address))
+			!source_has(config, row, option->address))
 			return xasprintf("%s no longer has the address %s for this pod",
 				title_of_source(config, row).s, option->address->text);
 	return NULL;

@@ -12,9 +12,7 @@
 
 #include "statd/claims/claim.h"
 
-/* has_operator: the configuration may have only the node's part of the ranges. */
-char *row_outdated_address(
-	const struct node_config *config, bool has_operator, const struct alloc_row *row);
+char *row_outdated_address(const struct node_config *config, const struct alloc_row *row);
 /* If the pod has an address from a range that is now a gateway, it gets the routed packets of the other pods. */
 char *row_has_gateways_address(
 	const struct node_config_spec *spec, const struct alloc_row *row);
@@ -24,7 +22,7 @@ char *row_outdated_parent(const struct tables *tables, const struct alloc_row *r
 char *row_outdated_link(const struct tables *tables, const struct alloc_row *row);
 /* Either of these. */
 char *row_outdated_child(const struct tables *tables, const struct alloc_row *row);
-/* Whether a VF has another VLAN than its network now. A VF from 0.6.0 or an earlier release is not judged. */
+/* Whether a VF has another VLAN than its network now. Only a VLAN that is known to be the network's is judged. */
 char *row_outdated_vlan_of_vf(const struct node_config_spec *spec, const struct alloc_row *row);
 char *row_removed_network(const struct node_config *config, const struct tables *tables,
 	const struct alloc_row *row);

@@ -140,7 +140,7 @@ static void take_row(struct plan *plan, const struct alloc_row *row)
 	cleanup_buf struct buf key = BUF_INIT;
 	struct alloc_row *copy;
 
-	if (!item || (row->unfinished.v && row->sandbox_id && *row->sandbox_id)) {
+	if (!item || (row_is_unfinished(row) && row->sandbox_id && *row->sandbox_id)) {
 		schema_alloc_key(row->logical_pool, row->device_name, row->share_id, &key);
 		strlist_add(&plan->stale, key.data);
 		return;
@@ -149,7 +149,7 @@ static void take_row(struct plan *plan, const struct alloc_row *row)
 		return;
 	copy = xcalloc(1, sizeof(*copy));
 	rec_copy(&rec_alloc_row, copy, row);
-	if (row->unfinished.v) {
+	if (row_is_unfinished(row)) {
 		item->unfinished = copy;
 	} else {
 		item->reuse = copy;
@@ -190,7 +190,7 @@ static int check_not_taken(
 			continue;
 		if (a_shared && r_shared && !same_share(a->share_id, result->share_id))
 			continue;
-		if (a->unfinished.v)
+		if (row_is_unfinished(a))
 			return err_set(err, ERR_BUSY,
 				"device %s is being prepared for claim %s, or released by it",
 				result->device, a->claim_uid);
@@ -225,7 +225,7 @@ static int check_no_overlap(
 		return err_set(err, ERR_CONFLICT, "device %s stays on the host, for its child %s", device->name, child);
 	if (row) /* waiting for a device of the same pod would be in vain */
 		return refuse_overlap(result, row->device_name, row->claim_uid,
-			!row->unfinished.v && strcmp(row->pod_uid, m->plan->pod_uid) == 0 ? ERR_CONFLICT : ERR_BUSY,
+			!row_is_unfinished(row) && strcmp(row->pod_uid, m->plan->pod_uid) == 0 ? ERR_CONFLICT : ERR_BUSY,
 			err);
 	for (size_t i = 0; i < at; i++) {
 		const char *name = m->plan->items[i].result->device;

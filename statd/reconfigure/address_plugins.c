@@ -10,14 +10,16 @@ static void on_plugins_checked(
 	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	const struct address_plugins_result *r = result;
+	cleanup_strlist struct strlist notes = {0};
 	struct statd *s = ctx;
 
 	if (err || s->stopping) /* it is asked again when it connects */
 		return;
-	peer_set_notes(&s->peers, PEER_IPAM_CNI, &r->messages, &r->lacks, &r->messages);
+	lacks_add_messages(&r->lacks, &notes);
+	peer_set_notes(&s->peers, PEER_IPAM_CNI, &notes, &r->lacks);
 	config_status_changed(&s->cluster.status);
 	s->plugins_retry.run = on_plugins_due;
-	if (r->messages.n > 0)
+	if (r->lacks.n > 0)
 		retry_later(
 			&s->goals.retries, &s->plugins_retry, PEER_IPAM_CNI, RETRY_NO_LIMIT);
 }

@@ -171,7 +171,7 @@ static void disable_manager(struct statd *s, enum peer_role manager)
 
 	s->peers.peer[manager].expected = false;
 	free(take_ptr(s->refusals[manager]));
-	peer_set_notes(&s->peers, manager, &none.notes, &none.lacks, &none.lack_messages);
+	peer_set_notes(&s->peers, manager, &none.notes, &none.lacks);
 	inventory_report(&s->tables, manager_types[manager], &none);
 	if (manager_types[manager]->keeps_record && peer_conn(&s->peers, manager))
 		configure_manager(s, manager);

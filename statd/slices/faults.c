@@ -38,7 +38,7 @@ static void add(struct found *to, const struct device_row *row, enum fault fault
 static const struct alloc_row *find_not_clean(const struct tables *tables, const char *device)
 {
 	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_DEVICE, device)
-		if (row->not_clean)
+		if (problem_find(row, PROBLEM_NOT_CLEAN))
 			return row;
 	return NULL;
 }
@@ -57,7 +57,7 @@ static void find_faults(const struct tables *tables, const struct device_row *ro
 	}
 	/* One share must not withdraw a whole network from the node. */
 	if (held && !(device && device->form.set && device->allow_multiple.v))
-		add(ret, row, FAULT_NOT_CLEAN, held->not_clean);
+		add(ret, row, FAULT_NOT_CLEAN, problem_find(held, PROBLEM_NOT_CLEAN)->message);
 }
 
 static bool is_equal(const struct device_row *row, const struct found *found)
@@ -110,7 +110,7 @@ void faults_annotate_device(
 
 bool faults_change(const struct alloc_row *before, const struct alloc_row *after)
 {
-	return !str_equal(before->not_clean, after->not_clean);
+	return !str_equal(problem_text(before, PROBLEM_NOT_CLEAN), problem_text(after, PROBLEM_NOT_CLEAN));
 }
 
 /* --- what others make of them --------------------------------------------------------------- */

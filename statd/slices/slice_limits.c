@@ -433,34 +433,25 @@ int slice_limits_apply(json_t *device, char **ret_note)
 
 /* --- without a tree ----------------------------------------------------------------------- */
 
-/* The pair at the cursor. Versions are rare, and do not pass. */
-static bool attribute_passes(struct mp_cursor *c, struct err *ignored)
+/* Versions are rare, and do not pass. */
+static bool attribute_passes(const msgpack_object_kv *attribute, struct err *ignored)
 {
-	const struct mp_text name = mp_next(c).text;
-	const struct mp_value attribute = mp_next(c);
-	char key[MAX_DOMAIN + 1 + MAX_ID + 1];
-	struct mp_value value;
-	struct mp_text type;
+	cleanup_free char *key = mp_strdup(&attribute->key);
+	const msgpack_object *typed = &attribute->val, *text = mp_find(typed, "string");
 
-	if (name.len >= sizeof(key) || attribute.type != MP_MAP || attribute.count != 1)
+	if (mp_type(typed) != MP_MAP || typed->via.map.size != 1 || check_key(key, ignored) < 0)
 		return false;
-	memcpy(key, name.v, name.len);
-	key[name.len] = '\0';
-	type = mp_next(c).text;
-	value = mp_next(c);
-	if (check_key(key, ignored) < 0)
-		return false;
-	if (value.type == MP_TEXT)
-		return mp_text_is(type, "string") && value.text.len <= MAX_VALUE;
-	return (value.type == MP_INT && mp_text_is(type, "int")) || (value.type == MP_BOOL && mp_text_is(type, "bool"));
+	return (mp_type(text) == MP_TEXT && text->via.str.size <= MAX_VALUE) ||
+	       mp_type(mp_find(typed, "int")) == MP_INT || mp_type(mp_find(typed, "bool")) == MP_BOOL;
 }
 
 static bool attributes_pass(const struct packed *attributes, struct err *ignored)
 {
-	struct mp_cursor c = mp_cursor(attributes->bytes);
+	cleanup_mp_doc struct mp_doc doc = {0};
+	const msgpack_object *map = packed_unpack(&doc, attributes);
 
-	for (uint32_t left = mp_next(&c).count; left > 0; left--)
-		if (!attribute_passes(&c, ignored))
+	for (uint32_t i = 0; mp_type(map) == MP_MAP && i < map->via.map.size; i++)
+		if (!attribute_passes(&map->via.map.ptr[i], ignored))
 			return false;
 	return true;
 }

@@ -155,7 +155,12 @@ bool allocation_set_problem(struct goal *g, struct allocation *a, const struct e
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	row_set_problem(&row, err->message);
+	if (err->kind == ERR_NAME_TAKEN) { /* both keep their times over further attempts */
+		(void)problem_set(&row, PROBLEM_FAILED, err->message);
+		(void)problem_set(&row, PROBLEM_NAME_TAKEN, err->message);
+	} else {
+		row_set_problem(&row, err->message);
+	}
 	return allocation_put(g, a, &row);
 }
 

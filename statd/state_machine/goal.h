@@ -76,12 +76,6 @@ char *goal_describe(const struct goal *g);
 
 void goal_close_sockets(struct goal *g);
 
-static inline bool manager_can(
-	const struct goal *g, const struct allocation *a, enum ability ability)
-{
-	return peer_can(&g->s->peers, allocation_manager(g, a), ability);
-}
-
 static inline enum place allocation_place(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);

@@ -247,9 +247,7 @@ uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
 	case LINK_DOWN:
 		return once_there | DUE_IF(f->has_sysctls || f->lacks_sysctls, STEP_SYSCTL) |
 		       DUE_IF(f->has_bandwidth, STEP_GUARD) | DUE(STEP_UP);
-	case LINK_UP:
-		return once_there | DUE_IF(f->needs_probe, STEP_PROBE) |
-		       DUE_IF(f->needs_lease, STEP_LEASE);
+	case LINK_UP: return once_there | DUE_IF(f->needs_lease, STEP_LEASE);
 	case LINK_IN_USE: break;
 	}
 	return once_there | DUE_IF(f->lacks_settings, STEP_UPDATE) |

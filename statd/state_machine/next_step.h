@@ -134,7 +134,6 @@ enum link_stage {
 struct link_facts {
 	bool enters; /* the link needs a free name in a sandbox that has not had it */
 	bool has_sysctls, has_bandwidth, has_rdma;
-	bool needs_probe; /* it has addresses, and no call has probed it */
 	bool needs_lease; /* its pod would start without its address from DHCP */
 	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls, lacks_answers;
 	bool has_problem; /* with a filter, which may be over */

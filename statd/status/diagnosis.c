@@ -62,9 +62,7 @@ static void on_namespace_read(
 		s->diagnoses->found.netns = xcalloc(1, sizeof(struct netns_findings));
 		rec_copy(&rec_netns_findings, s->diagnoses->found.netns, result);
 	}
-	end_first_diagnosis(s, !err                         ? NULL
-			       : err->kind == ERR_NO_METHOD ? "netnsd is older than statd"
-							    : err->message);
+	end_first_diagnosis(s, err ? err->message : NULL);
 	read_next_namespace(s);
 }
 

@@ -31,7 +31,7 @@ static bool is_being_updated(struct statd *s, const struct alloc_row *row)
 /* A pod that cannot get the change has no inspection to wait for. */
 static bool row_awaits_judgement(struct statd *s, const struct alloc_row *row)
 {
-	if (row->state.v != STATE_ATTACHED || row->not_restored.v)
+	if (row->state.v != STATE_ATTACHED || problem_find(row, PROBLEM_NOT_RESTORED))
 		return false;
 	if (is_being_updated(s, row))
 		return true;
@@ -73,7 +73,7 @@ static void judge_pool(const struct statd *s, const struct pool *pool, struct la
 		if (!str_equal(row->logical_pool, pool->name) || !row_has_running_pod(row))
 			continue;
 		why = row_has_gateways_address(&s->config.spec, row);
-		n += why || (has_mistake && row->routers && row->routers->problem);
+		n += why || (has_mistake && router_problem_of(row));
 		if (!cause)
 			cause = take_ptr(why);
 	}

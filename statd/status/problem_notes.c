@@ -39,7 +39,7 @@ void problem_notes(const struct statd *s, struct strlist *to)
 void silent_router_notes(const struct statd *s, struct strlist *to)
 {
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		if (!row->routers || row->routers->problem || row->state.v != STATE_ATTACHED ||
+		if (!row->routers || router_problem_of(row) || row->state.v != STATE_ATTACHED ||
 			!row->logical_pool || !row_is_watched(s, row) ||
 			config_interface(row->config)->plain.v) /* these are not asked again */
 			continue;

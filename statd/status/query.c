@@ -423,7 +423,7 @@ static int64_t count_attach_due(const struct statd *s)
 	int64_t n = 0;
 
 	FOR_EACH_ALLOC_ROW (row, &s->tables)
-		n += row->state.v != STATE_ATTACHED && !row->unfinished.v && !row->has_left.v && row_needs_attach(row);
+		n += row->state.v != STATE_ATTACHED && !row_is_unfinished(row) && !row->has_left.v && row_needs_attach(row);
 	return n;
 }
 
@@ -498,7 +498,7 @@ void query_status(void *ctx, struct rpc_call *call, const void *request UNUSED, 
 	add_dhcp_notes(s, &r.notes);
 	renewals_note(s, &r.notes);
 	failing_pods_describe(s, &r.failures);
-	strlist_add_all(&r.notes, &r.failures); /* an older statctl shows only the notes */
+	strlist_add_all(&r.notes, &r.failures); /* as statctl(1) says */
 	problem_notes(s, &r.notes);
 	waiting_commands_describe(s, &r.notes);
 	silent_router_notes(s, &r.silent_routers);

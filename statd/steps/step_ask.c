@@ -50,15 +50,6 @@ static bool is_asked(const struct allocation *a, size_t i)
 	return a->search.asked >> i & 1;
 }
 
-static size_t count_static(const struct goal *g, const struct allocation *a)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < config_interface(allocation_row(g, a)->config)->addresses.n; i++)
-		n += address_is_static(g, a, i);
-	return n;
-}
-
 static bool asks_only_for_static(const struct goal *g, const struct allocation *a)
 {
 	for (size_t i = 0; i < MAX_LINK_ADDRESSES; i++)
@@ -99,7 +90,6 @@ static void leave_to_attach(struct goal *g, struct allocation *a, bool is_listen
 {
 	store_probe(g, a,
 		&(struct address_probe){{a->search.asked, true},
-			{(int64_t)count_static(g, a), true},
 			{wall_ms() - (int64_t)(now_ms() - a->wait_ms), is_listening}});
 }
 

@@ -82,8 +82,7 @@ bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a)
 	       !config_name_pattern(allocation_row(g, a)->config) &&
 	       !filter_present(allocation_row(g, a)).rules.set &&
 	       manager_type_parse(allocation_row(g, a)->manager)->moves_link &&
-	       !config_is_member(allocation_row(g, a)->config) && !(a->due & DUE(STEP_RDMA)) &&
-	       manager_can(g, a, ABILITY_UPDATE);
+	       !config_is_member(allocation_row(g, a)->config) && !(a->due & DUE(STEP_RDMA));
 }
 
 /* One call checks all devices of the same manager. */

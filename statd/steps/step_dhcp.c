@@ -178,8 +178,7 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, row.sandbox_id, attached->if_name);
 	(void)allocation_put(g, a, &row);
-	if (manager_can(g, a, ABILITY_PROBE))
-		a->due |= DUE(STEP_PROBE);
+	a->due |= DUE(STEP_PROBE);
 	a->wait_ms = now_ms();
 }
 
@@ -329,8 +328,7 @@ static uint64_t probe_of_lease(const struct goal *g, const struct allocation *a)
 
 	if (taken_is_next_hop(&g->s->address_turns.taken, row->leased))
 		return DUE_IF(a->aim == AIM_PREPARED, STEP_ASK);
-	if (!pool || (pool->conflict_detection.set && !pool->conflict_detection.v) ||
-		!manager_can(g, a, ABILITY_SURVEY))
+	if (!pool || (pool->conflict_detection.set && !pool->conflict_detection.v))
 		return 0;
 	if (a->aim == AIM_PREPARED)
 		return DUE(STEP_ASK_ALONE);

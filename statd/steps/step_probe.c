@@ -87,8 +87,7 @@ static void take_usable_link(
 	struct alloc_row row;
 
 	attach_take_addresses(g, a, addresses);
-	if (config_interface(allocation_row(g, a)->config)->addressing.v != ADDRESSING_SLAAC ||
-		!manager_can(g, a, ABILITY_ANSWERS))
+	if (config_interface(allocation_row(g, a)->config)->addressing.v != ADDRESSING_SLAAC)
 		return;
 	allocation_take(g, a, &row);
 	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);

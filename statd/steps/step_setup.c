@@ -138,7 +138,7 @@ void step_begin_free(struct goal *g, struct allocation *first UNUSED)
 			continue;
 		allocation_take(g, a, &row);
 		a->before = row.state.v;
-		was_usable |= !row.unfinished.v;
+		was_usable |= !row_is_unfinished(&row);
 		row.state.v = STATE_RELEASING;
 		row_set_problem(&row, NULL);
 		(void)allocation_put(g, a, &row);

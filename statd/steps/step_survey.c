@@ -321,11 +321,6 @@ void step_survey(struct goal *g, struct allocation *a)
 	const struct device_survey request = {
 		&alloc, g->s->address_turns.taken.hash, {a->has_chosen_mac, a->has_chosen_mac}};
 
-	if (!manager_can(g, a, ABILITY_SURVEY)) {
-		LOG(WARN, FIELDS(F("device", allocation_row(g, a)->device_name)),
-			"its addresses are not checked against the node's: update its manager to the version of statd");
-		return;
-	}
 	a->search.hash = request.hash;
 	goal_call(g, allocation_manager(g, a), API_DEVICE_SURVEY, &request, NULL, on_surveyed);
 }

@@ -23,6 +23,7 @@
 #include "common/record/check.h"
 #include "common/record/mp.h"
 #include "statd/config/manager_types.h"
+#include "statd/store/migrate.h"
 
 #define SUFFIX      ".json"
 #define BOOT_FILE   "boot"
@@ -55,9 +56,7 @@ static bool state_fits(const struct alloc_row *row)
 	const enum allocation_state state = row->state.v;
 	const bool needs_sandbox = state == STATE_ATTACHING || state == STATE_ATTACHED || state == STATE_DETACHING;
 
-	if (!row->state.set || row->unfinished.v != state_is_unfinished(state))
-		return false;
-	return row->unfinished.v || needs_sandbox == (row->sandbox_id && *row->sandbox_id);
+	return row->state.set && (state_is_unfinished(state) || needs_sandbox == (row->sandbox_id && *row->sandbox_id));
 }
 
 static int check_record(const void *rec, struct err *err)
@@ -79,8 +78,6 @@ static int check_record(const void *rec, struct err *err)
 			!manager_type_parse(row->manager))
 			return err_set(err, ERR_INVALID,
 				"devices[%zu]: lacks its prepared device, pod or claim", i);
-		if (record->version.v > 1 && !state_fits(row))
-			return err_set(err, ERR_INVALID, "devices[%zu].State: is missing, or contradicts the other fields", i);
 	}
 	for (size_t i = 0; i < record->monitors.n; i++)
 		if (strcmp(record->monitors.v[i].claim_uid, record->uid) != 0)
@@ -280,16 +277,26 @@ static struct mp_text last_version(const struct buf *text)
 
 static int decode_version(struct mp_text line, struct claim_record *ret, struct err *err)
 {
-	cleanup_buf struct buf packed = BUF_INIT;
-	json_auto_t *tree = NULL;
 	json_error_t where;
+	json_auto_t *tree = json_loadb(line.v, line.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &where);
 
-	if (mp_from_compact_json(line.v, line.len, &packed))
-		return rec_unpack(&rec_claim_record, &(struct mp_cursor){(uint8_t *)packed.data}, ret, err);
-	tree = json_loadb(line.v, line.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &where);
 	if (!tree)
 		return err_set(err, ERR_INVALID, "its last line: %s", where.text);
-	return rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err);
+	if (rec_decode(&rec_claim_record, tree, REC_LENIENT, "", NULL, ret, err) < 0)
+		return -1;
+	if (ret->version.v < RECORD_VERSION)
+		record_migrate(tree, ret);
+	return 0;
+}
+
+static int check_read(const struct claim_record *record, const char *uid, struct err *err)
+{
+	for (size_t i = 0; i < record->devices.n; i++)
+		if (!state_fits(&record->devices.v[i]))
+			return err_set(err, ERR_INVALID, "devices[%zu].State: is missing, or contradicts the other fields", i);
+	if (strcmp(record->uid, uid) != 0)
+		return err_set(err, ERR_INVALID, "uid: is %s, not that of the file's name", record->uid);
+	return 0;
 }
 
 static int parse_record(
@@ -298,9 +305,8 @@ static int parse_record(
 	if (decode_version(last_version(text), ret, err) < 0)
 		return -1;
 	unset_empty_shares(ret);
-	if (strcmp(ret->uid, uid) == 0)
+	if (check_read(ret, uid, err) == 0)
 		return 0;
-	(void)err_set(err, ERR_INVALID, "uid: is %s, not that of the file's name", ret->uid);
 	rec_fini(&rec_claim_record, ret);
 	return -1;
 }
@@ -477,16 +483,15 @@ static int append(int dir, const char *file, const struct buf *line, struct err 
 int records_write(const struct records *r, const struct claim_record *record, struct err *err)
 {
 	cleanup_free char *file = file_of(record->uid);
-	cleanup_buf struct buf packed = BUF_INIT, line = BUF_INIT;
-	struct mp_cursor c;
+	json_auto_t *tree = rec_encode(&rec_claim_record, record);
+	cleanup_free char *text = json_dumps(tree, JSON_COMPACT);
+	cleanup_buf struct buf line = BUF_INIT;
 	int rc;
 
-	buf_reserve(&packed, APPEND_MAX);
-	rec_pack(&rec_claim_record, record, &packed);
-	c = mp_cursor(packed.data);
-	buf_reserve(&line, APPEND_MAX);
+	if (!text)
+		return err_set(err, ERR_INTERNAL, "record of claim %s: cannot be encoded", record->uid);
 	buf_puts(&line, "\n"); /* the end of the version before it */
-	mp_put_json(&c, &line);
+	buf_puts(&line, text);
 	if (line.len > RECORD_MAX)
 		return err_set(err, ERR_INTERNAL, "record of claim %s: has %zu bytes, not up to %u",
 			record->uid, line.len - 1, RECORD_MAX - 1);

@@ -29,14 +29,7 @@
 #include "common/base/privileges.h"
 #include "common/wire/api_device.h"
 
-/* 1 has no states: alloc_row_migrate(). 3 has packet filters, without which an older release would attach a device.
- * 4 has sourceRoutingOnly, protocols without ports in a claim's filter, a withheld lease, a plain client identifier,
- * rxQueue.netkit, and veths on a bridge. 5 has an address space, without which an older release would report the
- * address as free. A record gets the lowest version that it needs. */
-#define RECORD_VERSION            5
-#define RECORD_VERSION_ONE_SPACE  4
-#define RECORD_VERSION_FILTERED   3
-#define RECORD_VERSION_UNFILTERED 2
+#define RECORD_VERSION 6 /* migrate.h converts the earlier ones */
 /* 32 devices with the largest state, attributes and capacity of an RPC record need far less. */
 #define RECORD_MAX     (2u << 20)
 #define BOOT_ID_SIZE   37 /* a UUID: drivers/char/random.c */
@@ -47,6 +40,7 @@ struct claim_record {
 	struct rec_bool status_due; /* the claim's status is not written yet */
 	struct REC_LIST(struct alloc_row) devices;
 	struct REC_LIST(struct monitor_row) monitors; /* both are empty: only the status is due */
+	bool is_migrated; /* not stored: it was read from an earlier version */
 };
 extern const struct rec_desc rec_claim_record;
 

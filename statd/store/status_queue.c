@@ -15,12 +15,12 @@
 #include "common/base/hash.h"
 #include "common/base/log.h"
 #include "common/kube/kube.h"
-#include "common/record/mp.h"
+#include "common/record/packed.h"
 
 struct status_entry {
 	struct status_queue *queue;
 	struct claim_ref claim;
-	char *devices; /* in MessagePack, a fraction of the tree; NULL: none are to be there */
+	struct packed *devices; /* as its member "devices"; NULL: none are to be there */
 	struct claim_seen seen;
 	uint64_t due_ms;
 	unsigned attempts;
@@ -43,15 +43,9 @@ static struct status_entry *find(const struct status_queue *q, const char *uid)
 /* --- entries ------------------------------------------------------------------------------ */
 
 /* Takes the tree. NULL for NULL. */
-static char *devices_pack(json_t *devices)
+static struct packed *devices_pack(json_t *devices)
 {
-	cleanup_buf struct buf bytes = BUF_INIT;
-
-	if (!devices)
-		return NULL;
-	mp_encode(devices, &bytes);
-	json_decref(devices);
-	return xmemdup0(bytes.data, bytes.len);
+	return devices ? packed_take(json_pack("{so}", "devices", devices)) : NULL;
 }
 
 /* A second try meets another version of the claim. */
@@ -188,8 +182,8 @@ static void call(struct status_entry *e)
 	struct status_queue *q = e->queue;
 	struct store *store = *q->store;
 	const char *driver = store->driver_name;
-	struct mp_cursor packed = mp_cursor(e->devices);
-	json_auto_t *devices = e->devices ? mp_tree(&packed) : NULL;
+	json_auto_t *opened = packed_open(e->devices);
+	json_t *devices = json_object_get(opened, "devices");
 
 	DL_DELETE(q->first, e);
 	e->under_way = true;

@@ -103,11 +103,10 @@ static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *r
 
 /* --- the description ---------------------------------------------------------------------- */
 
-static bool can_follow(const struct statd *s, const struct alloc_row *row)
+static bool can_follow(const struct alloc_row *row)
 {
-	return row->config && !row->unfinished.v && row_needs_attach(row) &&
-	       manager_type_parse(row->manager)->moves_link &&
-	       peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_UPDATE);
+	return row->config && !row_is_unfinished(row) && row_needs_attach(row) &&
+	       manager_type_parse(row->manager)->moves_link;
 }
 
 /* Sets the problem in the copy of a row. err NULL: the problem is over. */
@@ -140,12 +139,15 @@ static int check_what_is_kept(
 
 	if (row->state.v == STATE_HELD)
 		return 0;
+	if (row->has_old_routes.v)
+		return err_set(err, ERR_INVALID,
+			"a release before 0.7.0 has added its default route, which can bypass a VPN in the pod: create the pod again");
 	why = row_removed_network(&s->config, &s->tables, row);
 	if (why)
 		return err_set(err, ERR_INVALID,
 			"%s. The %s keeps its interface, but cannot start again after a reboot",
 			why, row_is_of_command(s, row) ? "service or command" : "pod");
-	why = row_outdated_address(&s->config, s->cluster.object.is_operators, row);
+	why = row_outdated_address(&s->config, row);
 	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */
 		why = row_outdated_child(&s->tables, row);
 	if (!why)
@@ -192,7 +194,7 @@ void link_describe(struct goal *g, struct allocation *a)
 	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
 	if (pool && row.config && pool_learn_filter(pool, row.config))
 		allocation_changes_status(a, STATUS_DELAY_MS);
-	if (can_follow(g->s, &row))
+	if (can_follow(&row))
 		follow_parameters(g, a, &row);
 	if (row.state.v == STATE_ATTACHED)
 		fence_follow(&row, true);
@@ -209,7 +211,7 @@ bool link_is_behind(struct statd *s, const struct alloc_row *row)
 	facts.lacks_answers = facts.lacks_sysctls = false;
 	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
 		return true;
-	if (!can_follow(s, row))
+	if (!can_follow(row))
 		return false;
 	differs = follow_describe(&s->config.spec, row, &config, &err) < 0 ||
 		  check_what_is_kept(s, row, &err) < 0 ||
@@ -260,10 +262,6 @@ void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 
 	facts.enters = is_elsewhere && manager_type_parse(row->manager)->moves_link;
 	facts.lacks_filter |= is_elsewhere && filter_present(row).rules.set;
-	/* a manager that can update a link also probes it in STEP_UP */
-	facts.needs_probe = a->stage == LINK_DOWN && config_has_addresses(row->config) &&
-			    manager_can(g, a, ABILITY_PROBE) &&
-			    !manager_can(g, a, ABILITY_UPDATE);
 	facts.needs_lease = lease_is_due(a, row);
 	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
 	a->stage = stage;
@@ -283,7 +281,7 @@ void link_compare(struct goal *g, struct allocation *a)
 
 	if (!row_needs_attach(row) || !(has_tables || strlist_has(&g->s->uncompared, a->key)))
 		return;
-	a->due |= DUE_IF(has_tables && can_follow(g->s, row), STEP_UPDATE) | DUE(STEP_TABLES);
+	a->due |= DUE_IF(has_tables && can_follow(row), STEP_UPDATE) | DUE(STEP_TABLES);
 	link_reach(g, a, LINK_IN_USE);
 }
 

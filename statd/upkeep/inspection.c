@@ -230,10 +230,9 @@ static struct inspection *inspect_anew(
 	return k;
 }
 
-static bool manager_inspects(const struct statd *s, const struct alloc_row *row)
+static bool manager_inspects(const struct alloc_row *row)
 {
-	return manager_type_parse(row->manager)->moves_link &&
-	       peer_can(&s->peers, peer_role_of_manager(row->manager), ABILITY_INSPECT);
+	return manager_type_parse(row->manager)->moves_link;
 }
 
 void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
@@ -242,7 +241,7 @@ void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 	struct inspection *k;
 
 	row->is_probed = (struct rec_bool){0};
-	if (s->stopping || !manager_inspects(s, row) ||
+	if (s->stopping || !manager_inspects(row) ||
 		(!config_has_addresses(row->config) && !alloc_row_is_on_bridge(row) &&
 			!row->is_inspection_due.v))
 		return;
@@ -262,7 +261,7 @@ void inspection_resume(struct statd *s, const char *key)
 		return;
 	k = inspect_anew(s, key, URGENCY_POD, FIRST_PAUSE_MS);
 	k->is_resumed = k->probes = true;
-	k->is_suspect = row->routers && row->routers->problem;
+	k->is_suspect = router_problem_of(row) != NULL;
 	k->is_of_change = routers_await_verdict(row);
 }
 
@@ -271,7 +270,7 @@ void inspection_see_new_mac(struct statd *s, const char *key)
 	const struct alloc_row *row = table_get(s->tables.allocations, key);
 	uint64_t start_ms;
 
-	if (s->stopping || !manager_inspects(s, row))
+	if (s->stopping || !manager_inspects(row))
 		return;
 	start_ms = port_reserve(s, row, BUDGET_UNASKED, (unsigned)row->addresses.n);
 	inspect_anew(s, key, URGENCY_POD, start_ms - MIN(start_ms, now_ms()))->has_new_mac =
@@ -289,7 +288,7 @@ void inspection_see_carriers(struct statd *s)
 		if (s->stopping || str_equal(fault, problem_text(row, PROBLEM_NO_CARRIER)))
 			continue;
 		(void)settle_soon(s, row->claim_uid); /* which calls carrier_follow() */
-		if (fault || !manager_inspects(s, row))
+		if (fault || !manager_inspects(row))
 			continue;
 		k = inspect_anew(s, at->key, URGENCY_NETWORK, FIRST_PAUSE_MS);
 		k->owes_probe = k->announces = true;
@@ -310,7 +309,7 @@ void inspection_soon(struct statd *s, const char *key, enum inspection_cause cau
 	struct inspection *k = find_inspection(s, key);
 	bool is_enough;
 
-	if (s->stopping || !manager_inspects(s, row))
+	if (s->stopping || !manager_inspects(row))
 		return;
 	if (k && cause == INSPECT_RIVAL)
 		k->owes_probe = true;
@@ -331,7 +330,7 @@ void inspection_see_change(struct statd *s, const char *key)
 {
 	struct inspection *k;
 
-	if (s->stopping || !manager_inspects(s, table_get(s->tables.allocations, key)))
+	if (s->stopping || !manager_inspects(table_get(s->tables.allocations, key)))
 		return;
 	k = inspect_anew(s, key, URGENCY_NETWORK, CHANGE_PAUSE_MS);
 	k->is_of_change = k->has_warned = true;
@@ -523,7 +522,7 @@ static void warn_network(struct inspection *k, const struct alloc_row *first)
 	TABLE_FOR_EACH (at, k->s->tables.allocations) {
 		const struct alloc_row *row = alloc_row_of(at);
 
-		if (!row->routers || row->routers->problem ||
+		if (!row->routers || router_problem_of(row) ||
 			!str_equal(row->logical_pool, first->logical_pool) ||
 			!row_may_be_probed(k->s, row) || strcmp(at->key, k->key) == 0)
 			continue;
@@ -585,7 +584,6 @@ static bool take_routers(
 				       ? problem_set(row, kind, NULL)
 				       : finding_set(k->s, row, kind, reason, verdict.message);
 	}
-	routers_store_problem(row);
 	if (!k->is_pending)
 		routers_end_change(row);
 	if (care != ROUTERS_UNWATCHED && pool_of_row(&k->s->config.spec, row))

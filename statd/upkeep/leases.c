@@ -81,7 +81,8 @@ void lease_set_withheld(struct alloc_row *row, bool is_withheld)
 /* why NULL: the address has a lease. */
 static void set_no_lease(struct allocation *a, struct alloc_row *row, const char *why)
 {
-	cleanup_free char *text = why ? xasprintf(NO_LEASE_TEXT "%s", why) : NULL;
+	cleanup_free char *text =
+		why ? xasprintf("its address has no DHCP lease: %s", why) : NULL;
 
 	if (problem_set(row, PROBLEM_NO_LEASE, text))
 		allocation_changes_status(a, STATUS_DELAY_MS);
@@ -191,11 +192,9 @@ void lease_end_unrecorded(struct goal *g, struct allocation *a)
 bool lease_is_sought(const struct statd *s, const struct alloc_row *row)
 {
 	const struct address_pool *pool = row_address_pool(s, row);
-	const enum peer_role manager = peer_role_of_manager(row->manager);
 
 	return lease_is_over(row) && !row->is_bridged.v && pool && pool->dhcp &&
-	       row_is_attached(s, row, row->sandbox_id) &&
-	       peer_can(&s->peers, manager, ABILITY_UPDATE);
+	       row_is_attached(s, row, row->sandbox_id);
 }
 
 void lease_set_lacking(struct goal *g, struct allocation *a, const char *why)

@@ -242,7 +242,7 @@ bool routers_make_known(const struct alloc_row *row, const struct link_findings 
 		if (former)
 			former->is_router = (struct rec_bool){0};
 		if (answers || (hop->replaces && !old &&
-				       (is_of_network(row, hop) || row->routers->problem)))
+				       (is_of_network(row, hop) || router_problem_of(row))))
 			has_changed |= known_routers_set(known, &entry) || former;
 	}
 	return has_changed;
@@ -258,7 +258,7 @@ bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
 		struct known_router entry = entry_of(row, hop);
 
 		entry.is_mistake = (struct rec_bool){true, true};
-		if (row->routers->problem && hop->replaces && is_of_network(row, hop) &&
+		if (router_problem_of(row) && hop->replaces && is_of_network(row, hop) &&
 			is_silent_in(asked, hop->address) &&
 			!is_silent_in(asked, hop->replaces) &&
 			!strlist_has(heard_by_others, hop->address))
@@ -365,10 +365,10 @@ struct routers_verdict routers_judge(const struct alloc_row *row,
 	bool is_confirmed;
 
 	/* a link with a disputed address cannot ask every router */
-	if (!lost && found->router_unasked && row->routers && row->routers->problem &&
+	if (!lost && found->router_unasked && router_problem_of(row) &&
 		problem_find(row, PROBLEM_CONFLICT))
-		return (struct routers_verdict){row->routers->problem->kind.v,
-			xstrdup(row->routers->problem->message), false};
+		return (struct routers_verdict){router_problem_of(row)->kind.v,
+			xstrdup(router_problem_of(row)->message), false};
 	silence->n_silent = lost ? silence->n_silent + 1 : 0;
 	silence->n_node_answers = lost && of_pod ? silence->n_node_answers + 1 : 0;
 	silence->n_mute =
@@ -388,22 +388,6 @@ struct routers_verdict routers_judge(const struct alloc_row *row,
 	return (struct routers_verdict){.kind = PROBLEM_ROUTER_LOST,
 		.message = lost && is_confirmed ? describe_loss(row, lost, found) : NULL,
 		.is_pending = lost && (!is_confirmed || of_pod)};
-}
-
-void routers_store_problem(struct alloc_row *row)
-{
-	const struct problem *problem = problem_find(row, PROBLEM_ROUTER_SILENT);
-
-	if (!row->routers)
-		return;
-	if (!problem)
-		problem = problem_find(row, PROBLEM_ROUTER_LOST);
-	if (row->routers->problem)
-		rec_fini(&rec_problem, row->routers->problem);
-	free(row->routers->problem);
-	row->routers->problem = problem ? xcalloc(1, sizeof(*problem)) : NULL;
-	if (problem)
-		rec_copy(&rec_problem, row->routers->problem, problem);
 }
 
 /* --- what a change has done --------------------------------------------------------------- */

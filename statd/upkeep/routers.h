@@ -59,8 +59,6 @@ enum routers_care {
 /* Call this after routers_remember(). */
 struct routers_verdict routers_judge(const struct alloc_row *row,
 	const struct link_findings *found, enum routers_care care, struct silence *silence);
-/* Copies the row's problem of a silent router to where its record has it. */
-void routers_store_problem(struct alloc_row *row);
 
 /* Whether a change may give the link other next hops. change may be NULL. */
 bool routers_may_change(const struct link_change *change);

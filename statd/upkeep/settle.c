@@ -58,7 +58,7 @@ static bool waits_for_dhcp(const struct goal *g, const struct alloc_row *row)
 /* The gate of an attached device may still be closed. The files of a command that netclaim-run has started are its own affair. */
 static bool lacks_files(const struct statd *s, const struct alloc_row *row)
 {
-	return (row->files_due.v || row->attached_ms.set) && !row->unfinished.v &&
+	return (row->files_due.v || row->attached_ms.set) && !row_is_unfinished(row) &&
 	       !row_is_of_command(s, row);
 }
 
@@ -143,8 +143,7 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 	/* an address that waits for its record is not lost */
 	const bool awaits_record = row->change && strlist_has(&g->s->unrecorded, claim->uid);
 	const bool is_suspected =
-		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key)) &&
-		peer_can(&g->s->peers, peer_role_of_manager(row->manager), ABILITY_VERIFY);
+		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key));
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
 	       (claim->chores & DUE(STEP_RENEW) ? lease_steps_of_renewal(g->s, row) : 0) |
@@ -161,9 +160,9 @@ static void choose_row(struct settle *st, const struct table_row *at)
 	const struct alloc_row *row = alloc_row_of(at);
 	struct allocation *a;
 
-	if (row->unfinished.v && waits_for_dhcp(g, row))
+	if (row_is_unfinished(row) && waits_for_dhcp(g, row))
 		return;
-	if (row->unfinished.v) {
+	if (row_is_unfinished(row)) {
 		report_interrupted(st, row);
 		st->has_unfinished = true;
 		(void)goal_add(g, at->key, AIM_FREE);
@@ -293,7 +292,8 @@ static bool must_settle(const struct goal *ended, const struct node_claim *claim
 	const bool is_unanswered = ended->silent != PEER_NONE;
 
 	FOR_EACH_ALLOC_ROW_WITH (row, &ended->s->tables, ALLOC_BY_CLAIM, claim->uid)
-		if (row->unfinished.v || (is_unanswered && is_in_ended_sandbox(ended->s, row)))
+		if (row_is_unfinished(row) ||
+			(is_unanswered && is_in_ended_sandbox(ended->s, row)))
 			return true;
 	return claim->chores || claim->appeared.n > 0 || claim->suspects.n > 0;
 }

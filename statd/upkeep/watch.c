@@ -116,7 +116,7 @@ static bool takes_turn(const struct watched *w, const struct alloc_row *row, jso
 	const size_t n_before = json_object_size(asked);
 
 	if (!row_may_be_probed(w->s, row) || w->is_mute || !row->routers ||
-		row->routers->problem || problem_find(row, PROBLEM_CONFLICT))
+		router_problem_of(row) || problem_find(row, PROBLEM_CONFLICT))
 		return false;
 	network = row_network_key(row);
 	LIST_FOR_EACH (const struct next_hop, hop, &row->routers->hops) {

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the rules for answers add to an attach, and take of throughput and memory.
 
-This build takes turns with the last release that has no such rules.
+A pod with default settings takes turns with one that has `plain`, and so no such rules.
 """
 
 import contextlib
@@ -12,8 +12,6 @@ from pathlib import Path
 
 import netclaim as nc
 import nsfd
-import procs
-import releases
 from children_measures import PARENT, ip, pause
 from datagrams import call_from_many, udp_socket
 from filter_measures import OWN, PEER, gigabits, node_with
@@ -24,13 +22,14 @@ from world import add_pod_network
 LAN, APART = "the node's LAN with its router", "no router, no overlap"
 ADDRESSES = {LAN: OWN, APART: "172.21.0.2"}
 PEERS = 100_000
-WITHOUT_RULES = "0.4.0"
+PLAIN = {"plain": True, "default": False}
 
 
 @contextlib.contextmanager
-def pod_at(node, address):
+def pod_at(node, address, is_plain=False):
     """Yields a new namespace with eth0, and the nanoseconds of RunPodSandbox."""
     parameters = {"podIfName": "net%d", "interface": {"addresses": [f"{address}/24"]}}
+    parameters["interface"]["plain"] = is_plain
     claim = node.claim(f"{PARENT}-0", config=[nc.opaque(parameters)])
     path = node.netns("pod")
     with open(path, "rb") as inside:
@@ -61,7 +60,6 @@ def memory_of_peers(pod, peer):
 
 
 def answers(report, chosen):
-    builds = {WITHOUT_RULES: releases.released(WITHOUT_RULES).build, "now": procs.BUILD}
     figures = defaultdict(lambda: defaultdict(list))
     with contextlib.ExitStack() as stack:
         peer = stack.enter_context(nsfd.Netns())
@@ -71,17 +69,17 @@ def answers(report, chosen):
         peer.ip("link set wire up")
         ip(f"address add 172.20.0.10/24 dev {PARENT}")
         ip(f"route add default via {PEER}")
-        nodes = {n: stack.enter_context(node_with({}, chosen.dir, b)) for n, b in builds.items()}
+        node = stack.enter_context(node_with({}, chosen.dir))
         for _ in range(min(chosen.reps, 60)):
             for network, address in ADDRESSES.items():
-                for name, node in nodes.items():
-                    with pod_at(node, address) as (pod, took):
+                for name, is_plain in PLAIN.items():
+                    with pod_at(node, address, is_plain) as (pod, took):
                         figures[f"RunPodSandbox, {network}, ms"][name].append(took / 1e6)
                         if network == LAN:
                             figures["TCP, Gbit/s"][name].append(gigabits(pod.path, peer))
-        with pod_at(nodes["now"], OWN) as (pod, _):
+        with pod_at(node, OWN) as (pod, _):
             memory = memory_of_peers(pod, peer)
-    medians = {what: [median(of[name]) for name in builds] for what, of in figures.items()}
+    medians = {what: [median(of[name]) for name in PLAIN] for what, of in figures.items()}
     rows = [[what, old, new, new - old, new / old] for what, (old, new) in medians.items()]
-    report.table("answers", "Rules for answers", ["", *builds, "more", "ratio"], rows)
+    report.table("answers", "Rules for answers", ["", *PLAIN, "more", "ratio"], rows)
     report.table("answers_memory", "UDP peers of one pod", ["peers", "kernel's KiB"], memory)

@@ -234,7 +234,7 @@ def full_node(times, chosen, running, directory, build):
 
 
 def calls(report, chosen):
-    builds = old, new = releases.released(releases.LAST).build, procs.BUILD
+    builds = old, new = releases.last().build, procs.BUILD
     times = defaultdict(lambda: defaultdict(list))
     macvlans(times, chosen, builds)
     with Running() as running, journaled(chosen.dir) as directory:

@@ -45,7 +45,7 @@ def networks(count):
 
 
 def check(report, chosen):
-    rows, last = [], releases.released(releases.LAST).build
+    rows, last = [], releases.last().build
     with tempfile.TemporaryDirectory(prefix="nb-", dir=chosen.dir) as directory:
         path = pathlib.Path(directory) / "claims.yaml"
         for form, objects in ("list", lambda claims: [as_list(claims)]), ("documents", list):

@@ -58,7 +58,7 @@ def make_claims(netclaim, count, device_name="vf{}".format, begin=0, a_pod=CLAIM
 def prepare(netclaim, claims):
     """Of the kubelet's door only the call is here. Nanoseconds of each."""
     front, taken = mprpc.connect(netclaim.runtime_dir / "front.sock"), []
-    front.call("front.hello", {"role": "draplugind", "version": "0"})
+    front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     for claim in claims:
         begin = time.monotonic_ns()
         front.call("claim.prepare", netclaim.ref(claim))

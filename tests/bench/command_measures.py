@@ -107,7 +107,7 @@ def memory_rows(cluster, values, count):
     lists[CLUSTER_CONFIGS] = [*map(json.dumps, configs)]
     plugin = PlayedPlugin(cluster.desk, lists, NETWORKS)
     for words in ["report"], ["summary"], ["plan", values], ["test"]:
-        plugin.run(*words, build=releases.released(releases.LAST).build)
+        plugin.run(*words, build=releases.last().build)
         old = plugin.peak_mib
         assert plugin.run(*words).stat().st_size and plugin.status in (0, 4), plugin.errors
         yield [f"{words[0]}, {count} nodes", old, plugin.peak_mib, plugin.peak_mib / old, GOAL_MIB]

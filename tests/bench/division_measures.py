@@ -14,6 +14,7 @@ Line = collections.namedtuple(
     "Line", "nodes networks scattered install report division growth exchange size largest heap"
 )
 PACKAGES = "jansson", "libuv", "libcurl", "libcares", "yaml-0.1", "libcap-ng", "libseccomp"
+PACKAGES += "libsodium", "libcrypto"
 
 
 def build_for(release, directory):
@@ -31,7 +32,7 @@ def build_for(release, directory):
     flags = releases.output_of("pkg-config", "--cflags", "--libs", *PACKAGES).split()
     options = "-std=c2x", "-O2", "-D_GNU_SOURCE", f"-I{release.source}", "-Wl,--gc-sections"
     group = "-Wl,--start-group", *archives, "-Wl,--end-group"
-    releases.output_of("gcc", *options, "-o", program, source, *group, *flags)
+    releases.output_of("gcc", *options, "-o", program, source, *group, *flags, "-lunistring")
     return program
 
 
@@ -50,7 +51,7 @@ def growth_row(line):
 
 def division(report, chosen):
     with tempfile.TemporaryDirectory(prefix="nb-") as directory:
-        released = build_for(releases.released(releases.LAST), pathlib.Path(directory))
+        released = build_for(releases.last(), pathlib.Path(directory))
         old = lines_of(released, chosen)[-1]
     lines = lines_of(procs.BUILD / "tests/bench/division", chosen)
     report.table(

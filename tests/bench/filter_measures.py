@@ -111,7 +111,7 @@ def filters(report, chosen):
         stack.callback(ip, f"link delete {PARENT}")
         peer.ip(f"address add {PEER}/24 dev wire")
         peer.ip("link set wire up")
-        old_build = releases.released(releases.LAST).build
+        old_build = releases.last().build
         nodes = {released: stack.enter_context(node_with({}, chosen.dir, old_build))}
         nodes |= {n: stack.enter_context(node_with(f, chosen.dir)) for n, f in FILTERS.items()}
         for _ in range(min(chosen.reps, 40)):

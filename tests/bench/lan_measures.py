@@ -164,7 +164,7 @@ def parent_on_lan():
 
 def lan(report, chosen):
     version = releases.LAST
-    old_build = releases.released(version).build
+    old_build = releases.last().build
     times = defaultdict(list)
     with parent_on_lan(), contextlib.ExitStack() as stack:
         old = stack.enter_context(node_on_lan(chosen.dir, old_build, [OUTSIDE]))

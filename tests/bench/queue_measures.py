@@ -61,7 +61,7 @@ def attach(node, options=None):
 def queues(report, chosen):
     version = releases.LAST
     old, new, plain, steered, bare = ([] for _ in range(5))
-    with started(chosen.dir, releases.released(version).build) as then, started(chosen.dir) as now:
+    with started(chosen.dir, releases.last().build) as then, started(chosen.dir) as now:
         for _ in range(chosen.reps):
             old.append(attach(then)[0])
             new.append(attach(now)[0])

@@ -77,7 +77,7 @@ def power_off(node):
 
 def reboot(report, chosen):
     count, boots = (SMOKE_PODS, 1) if chosen.smoke else (PODS, BOOTS)
-    builds = {releases.LAST: releases.released(releases.LAST).build, "this build": procs.BUILD}
+    builds = {releases.LAST: releases.last().build, "this build": procs.BUILD}
     times, nodes = {name: [] for name in builds}, {}
     with contextlib.ExitStack() as stack:
         for name, build in builds.items():

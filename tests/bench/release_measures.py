@@ -103,7 +103,7 @@ def idle(figures_of, chosen, builds):
 
 def release(report, chosen):
     version = releases.LAST
-    builds = releases.released(version).build, procs.BUILD
+    builds = releases.last().build, procs.BUILD
     figures_of = {build: defaultdict(list) for build in builds}
     with Running() as running, journaled(chosen.dir) as directory:
         for build in builds * TURNS if running else ():

@@ -15,7 +15,7 @@ SHARING_MINOR = 36  # from this Kubernetes on, shared devices and the limit need
 class Comparison:
     def __init__(self, report, chosen, version):
         self.report, self.chosen, self.version = report, chosen, version
-        self.builds = {RELEASE: releases.released(RELEASE).build, THIS_BUILD: procs.BUILD}
+        self.builds = {RELEASE: releases.last().build, THIS_BUILD: procs.BUILD}
         self.can_share = servers.number_of(version)[1] >= SHARING_MINOR
         self.ways = [TEMPLATE, LIMIT] if self.can_share else [TEMPLATE]
         self._begin = time.monotonic()

@@ -28,7 +28,7 @@ PINGS, PING_SECONDS = 1500, 0.02
 
 
 def page_of(version):
-    return releases.released(version).source / booted_host.PAGE if version else booted_host.PAGE
+    return releases.last().source / booted_host.PAGE if version else booted_host.PAGE
 
 
 @pytest.mark.parametrize("suite", debian_hosts.SUITES)

@@ -56,7 +56,7 @@ def test_deploy(helm, cluster, registry, tmp_path):
     kubectl = tmp_path / "kubectl"
     kubectl.write_text(f'#!/bin/sh\nexec {servers.binary(cluster.version)} kubectl "$@"\n')
     kubectl.chmod(0o755)
-    older = releases.released("0.3.0").source / "k8s/crds"
+    older = releases.last().source / "k8s/crds"
     subprocess.run([kubectl, "apply", "-f", older], env=environment, cwd=tmp_path, check=True)
 
     def deploy(*variables):

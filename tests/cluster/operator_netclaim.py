@@ -130,6 +130,14 @@ class OperatorNetclaim:
             holdings |= maps[f"netclaim-addresses-{page}"]["nodes"]
         return {name: holding for name, holding in (holdings | head["nodes"]).items() if holding}
 
+    def put_back(self, bundle):
+        """The ledger that a release has stored, with its nodes and its ClusterConfig."""
+        add_nodes(self, len(bundle["parts"]))
+        self.make_config("all", spec=bundle["spec"])
+        self.cluster.delete_all(LEDGER_AND_PAGES)
+        for config_map in bundle["configMaps"]:
+            self.cluster.ok("POST", LEDGER.rpartition("/")[0], config_map)
+
     def parts(self):
         """The first and last address of each range in each NodeConfig."""
         spans = r'"range(?:Start|End)?": "([^"]*)"'

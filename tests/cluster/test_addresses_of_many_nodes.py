@@ -5,19 +5,15 @@ import json
 
 import pytest
 
-import releases
+import stored
 from cluster_netclaim import ACCOUNT, RESOURCE
 from operator_netclaim import NODES, add_nodes, vlans
-from procs import BUILD, wait_for
+from procs import wait_for
 from real_node import refusals, start
 
 ONE_VERSION = True
 LAN = {"name": "lan", "subnet": "192.168.1.0/24", "range": "192.168.1.200-192.168.1.250"}
 LIMIT = "example.com/lan"
-
-
-def specs(operator):
-    return {one["metadata"]["name"]: one["spec"] for one in operator.cluster.items(NODES)}
 
 
 @pytest.mark.needs_root
@@ -84,20 +80,15 @@ def test_800_nodes_with_50_networks_get_configurations(played):
     assert sum(map(len, operator.ledger_texts().values())) > 2**20
 
 
-def test_released_ledger_is_folded_by_operators_that_are_killed(played, procs, plugin):
+def test_released_ledger_is_folded_by_operators_that_are_killed(played, plugin):
     operator, last = played.operator, "worker-00079"
-    add_nodes(operator, 80)
-    played.configure(*vlans(50))
-    procs.build = releases.released("0.4.0").build  # the last one whose ledger has no pages
-    released = operator.start("released")
-    operator.wait_rollout("all", "Complete", updated=80)
-    released.stop()
-    written, configured = operator.ledger(), specs(operator)
+    bundle = stored.load("0.4.0/ledger-large")  # the last release whose ledger has no pages
+    operator.put_back(bundle)
+    written, configured = operator.ledger(), bundle["parts"]
 
     def head():
         return json.loads(operator.ledger_texts()["netclaim-addresses"])
 
-    procs.build = BUILD
     stages = lambda: len(operator.ledger_texts()) > 1, lambda: "pages" in head()
     for number, has_come in enumerate(stages):
         running = operator.start(f"killed-{number}", "--lease-duration", 3)
@@ -110,33 +101,10 @@ def test_released_ledger_is_folded_by_operators_that_are_killed(played, procs, p
     # Only the ledger knows the parts now.
     played.cluster.delete_all(NODES)
     operator.start("last", "--lease-duration", 3)
-    wait_for(lambda: specs(operator).items() >= configured.items(), 60, "the same NodeConfigs")
+    wait_for(lambda: operator.parts().items() >= configured.items(), 60, "the same NodeConfigs")
     folded = next(name for name in written if name not in head()["nodes"])
     for name in {folded, last}:
         played.cluster.ok("DELETE", f"/api/v1/nodes/{name}")
         assert "are free" in plugin(f"release {name}")
         assert name not in operator.ledger()
         assert "no node named" in plugin(f"release {name}", 1)
-
-
-@pytest.mark.parametrize("version", releases.since("0.5.0"))
-@pytest.mark.second_tier("other machines")
-def test_released_ledger_with_pages_is_read_whole(played, procs, version):
-    operator = played.operator
-    add_nodes(operator, 80)
-    played.configure(*vlans(50))
-    procs.build = releases.released(version).build
-    released = operator.start("released")
-    operator.wait_rollout("all", "Complete", updated=80)
-    operator.make_node("new")  # the next change of the head lists the pages
-    wait_for(lambda: '"pages"' in operator.ledger_texts()["netclaim-addresses"], 30, "the pages")
-    operator.wait_rollout("all", "Complete", updated=81)
-    released.stop()
-    configured = specs(operator)
-
-    # Only the ledger knows the parts now. A new division would begin with this node.
-    played.cluster.delete_all(NODES)
-    operator.make_node("a")
-    procs.build = BUILD
-    operator.start()
-    wait_for(lambda: specs(operator).items() >= configured.items(), 60, "the same NodeConfigs")

@@ -9,8 +9,8 @@ import pytest
 import yaml
 
 import controlplane
-import releases
 import servers
+import stored
 from helm_chart import each_helm, helm_path
 from monitoring_files import DASHBOARD, MONITORING, RULES
 from procs import ROOT, wait_for
@@ -138,11 +138,11 @@ def test_address_that_the_proxy_cannot_use(helm, address, cure):
     assert cure in template(helm, values | ALL).stderr
 
 
-@pytest.mark.parametrize("version", releases.since("0.3.0"))
-def test_with_the_defaults_of_a_release(helm, version, tmp_path):
+@pytest.mark.parametrize("name", stored.names("values"))
+def test_with_the_defaults_of_a_release(helm, name, tmp_path):
     """helm upgrade --reuse-values uses them in the place of this chart's."""
     chart = shutil.copytree(K8S, tmp_path / "chart")
-    shutil.copy(releases.released(version).source / "k8s/values.yaml", chart)
+    (chart / "values.yaml").write_text(json.dumps(stored.load(name)))
     assert PROXY not in rendered(helm, {}, chart)
     found, expected = rendered(helm, ALL, chart), rendered(helm, ALL)
     assert PROXY in found and options_of(found[STATD])[2:] == [LOOPBACK]

@@ -6,7 +6,6 @@ import re
 
 import pytest
 
-import releases
 from operator_netclaim import CONFIGS, NODES, condition_of
 from other_crds import replaced, with_plain_pools
 from played_nodes import REFUSED, condition, gateway_of, run_test_of_chart
@@ -225,15 +224,6 @@ def test_operator_is_replaced_before_each_report(played):
     wait_undone(played)
     # A new operator may take the nodes in another order.
     assert sorted([history["b"], history["c"]]) == [[ROUTER], [ROUTER, SILENT, ROUTER]]
-
-
-@pytest.mark.second_tier("operator")
-def test_released_operator_stops_at_the_node(played, procs):
-    procs.build = releases.released("0.6.0").build
-    roll_out(played, "--deadline", 2)
-    played.configure(MISTYPED)
-    played.wait_status("Stopped", "node b", "PodsCutOff")
-    assert having(played, SILENT) == {"a", "b"}
 
 
 def without_the_rollouts_memory(path, version):

@@ -52,7 +52,7 @@ def networks(shell):
 
 
 def test_over_older_definitions(shell):
-    shell(f"kubectl apply -f {releases.released('0.3.0').source}/k8s/crds")
+    shell(f"kubectl apply -f {releases.last().source}/k8s/crds")
     doc_commands.run(doc_commands.read("docs/installation.md", "Helm"), shell, CHANGES)
     assert networks(shell) == "lan"
     kept = shell("scripts/kept_values.py netclaim --namespace kube-system --set image.tag=1")
@@ -61,24 +61,16 @@ def test_over_older_definitions(shell):
 
 
 @pytest.mark.second_tier("installation")
-def test_fields_that_the_definitions_of_0_5_would_drop(shell):
+def test_chart_refuses_the_definitions_of_the_last_release(shell):
     install = (
         "helm install netclaim k8s --namespace kube-system --dry-run=server "
         "--set image.repository=example.com/netclaim -f k8s/lan/values.yaml"
     )
-    settings = {
-        "nodeConfig.nodesViaEth0=true": "would drop nodesViaEth0",
-        "networks[0].discovery=true": "would drop discovery and advertisedRoutes",
-        "networks[0].advertisedRoutes=true": "would drop discovery and advertisedRoutes",
-        "networks[0].mtu=1400": "network lan: the cluster's CRDs would drop mtu",
-    }
     apply = "kubectl apply --server-side --force-conflicts -f"
-    shell(f"{apply} {releases.released('0.5.0').source}/k8s/crds")
-    shell(install)
-    for setting, complaint in settings.items():
-        assert complaint in shell(f"! {install} --set '{setting}' 2>&1")
+    shell(f"{apply} {releases.last().source}/k8s/crds")
+    assert f"run {apply} k8s/crds" in shell(f"! {install} 2>&1")
     shell(f"{apply} k8s/crds")
-    shell(install + "".join(f" --set '{setting}'" for setting in settings))
+    shell(install)
 
 
 def test_rendered_manifests(shell, tmp_path):

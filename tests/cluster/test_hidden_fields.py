@@ -344,10 +344,9 @@ def test_cluster_with_only_ciliums_definitions_works(operator, procs, rundir, cl
         wait_metric(operator, 0)
 
 
-@pytest.mark.parametrize("version", releases.since("0.3.0"))
-def test_operator_works_with_the_definitions_of_a_release(operator, cluster, version):
+def test_operator_works_with_the_definitions_of_a_release(operator, cluster):
     """It has the server refuse unknown fields, so it must add none of its own."""
-    crds = releases.released(version).source / "k8s/crds"
+    crds = releases.last().source / "k8s/crds"
 
     def as_released(path, version):
         name = path.rpartition("/")[2].partition(".")[0]
@@ -355,10 +354,9 @@ def test_operator_works_with_the_definitions_of_a_release(operator, cluster, ver
         other_crds.with_plain_pools(path, version)  # by which replaced() sees the change
 
     pools = [{"name": "storage", "ranges": [{"subnet": "172.31.0.0/24"}], "addressesPerNode": 4}]
-    networks = {} if version == "0.3.0" else {"networks": [LAN]}
     with replaced(cluster, as_released):
         operator.make_node("n1")
-        operator.make_config("all", spec=spec_of("all", addressPools=pools, **networks))
+        operator.make_config("all", spec=spec_of("all", addressPools=pools, networks=[LAN]))
         operator.start()
         operator.wait_owners(n1="all")
         operator.wait_rollout("all", "Complete")

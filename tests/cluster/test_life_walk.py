@@ -9,7 +9,6 @@ import os
 
 import pytest
 
-import releases
 from life_steps import steps_of
 from life_walk import Walk
 
@@ -88,13 +87,3 @@ def test_long_walk(cluster, procs, rundir, seed):
 def test_steps_that_failed(cluster, procs, rundir, fault):
     with Walk(cluster, procs, rundir) as life:
         life.run(FAULTS[fault][0], fault)
-
-
-@pytest.mark.second_tier("a cluster's life")
-@pytest.mark.parametrize("fault", FAULTS)
-def test_walk_finds_the_faults_of_a_release(cluster, procs, rundir, fault):
-    steps, message = FAULTS[fault]
-    procs.build = releases.released("0.6.0").build
-    with Walk(cluster, procs, rundir, seconds=10) as life, pytest.raises(AssertionError) as failure:
-        life.run(steps, fault)
-    assert message in str(failure.value)

@@ -326,8 +326,9 @@ def test_rights(account):
     anyone = server.service_account_token("default", "default")
     verbs = {"get", "list", "watch", "create", "update", "patch", "delete", "deletecollection", "bind", "escalate",
              "impersonate", "use", "sign", "approve", "attest", "associated-node:patch", "associated-node:update",
-             "arbitrary-node:patch", "arbitrary-node:update"}
-    resources = resources_of(server)
+             "arbitrary-node:patch", "arbitrary-node:update", "impersonate:associated-node",
+             "impersonate:arbitrary-node", "impersonate-on:associated-node:list", "impersonate-on:associated-node:get"}
+    resources = resources_of(server) | {("authentication.k8s.io", "nodes")}  # only the authorizer knows it
     assert {(group, resource) for group, resource, _, _ in rights_of_manifest()} <= resources
     found = set()
     for group, resource in resources:

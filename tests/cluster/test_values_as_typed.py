@@ -8,7 +8,7 @@ import subprocess
 import pytest
 import yaml
 
-import releases
+import stored
 from helm_chart import each_helm, helm_path
 from procs import BUILD, ROOT
 
@@ -67,11 +67,11 @@ def test_empty_key_of_a_network_is_absent(helm):
     assert rendered(helm, LAN + empty) == rendered(helm, LAN)
 
 
-@pytest.mark.parametrize("version", releases.since("0.3.0"))
-def test_defaults_of_a_release(helm, version, tmp_path):
+@pytest.mark.parametrize("name", stored.names("values"))
+def test_defaults_of_a_release(helm, name, tmp_path):
     """helm upgrade --reuse-values uses them in the place of this chart's."""
     chart = shutil.copytree(K8S, tmp_path / "chart")
-    shutil.copy(releases.released(version).source / "k8s/values.yaml", chart)
+    (chart / "values.yaml").write_text(json.dumps(stored.load(name)))
     assert "kind: DeviceClass" in rendered(helm, LAN, chart)
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Lets the operator of the last release write its ledgers of ../compat/stored. Run it once for each release:
+"""Lets the last release's operator write its ledgers of ../compat/stored, once for each release:
 
 tests/python -m pytest tests/cluster/write_stored_ledger.py
 """
@@ -14,18 +14,15 @@ from procs import wait_for
 ONE_VERSION = True
 
 
-@pytest.mark.parametrize("version", releases.since("0.3.0"))
 @pytest.mark.parametrize("name", ["ledger", "ledger-large"])
-def test_ledger(played, procs, version, name):
+def test_ledger(played, procs, name):
     operator, is_large = played.operator, name != "ledger"
-    if is_large and version not in ("0.4.0", "0.5.0", "0.7.0"):
-        pytest.skip("x")
     add_nodes(operator, 80 if is_large else 2)
     ranges = [{"subnet": "172.31.0.0/24"}, {"subnet": "fd00:31::/64"}]
     pools = [{"name": "storage", "ranges": ranges, "addressesPerNode": 4}]
     spec = {"networks": vlans(50)} if is_large else spec_of("all", addressPools=pools)
     operator.make_config("all", spec=spec)
-    procs.build = releases.released(version).build
+    procs.build = releases.last().build
     released = operator.start("released")
     wait_for(lambda: len(operator.cluster.items(NODES)) == (80 if is_large else 2), 60, "all")
     if is_large:
@@ -41,4 +38,4 @@ def test_ledger(played, procs, version, name):
         if one.get("data")
     ]
     bundle = {"spec": spec, "configMaps": maps, "parts": operator.parts()}
-    stored.save(f"{version}/{name}", bundle)
+    stored.save(f"{releases.LAST}/{name}", bundle)

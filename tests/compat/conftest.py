@@ -10,10 +10,10 @@ from queue_node import NIC, QUEUES, QueueNode, add_veth
 from updated_node import UpdatedNode
 
 
-@pytest.fixture(params=releases.COMMITS)
-def old(request):
-    """Each release in turn."""
-    return releases.released(request.param)
+@pytest.fixture
+def old():
+    """The last release."""
+    return releases.last()
 
 
 @pytest.fixture

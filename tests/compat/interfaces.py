@@ -39,25 +39,10 @@ def options(release):
     return facts
 
 
-def methods(release):
-    """Without those that statd calls, because the daemons of a node are of one release.
-    For the same reason without diagnose, whose result statctl does not print."""
-    facts = {}
-    for name, method in json.loads(release.statctl("-o", "json", "--methods")).items():
-        if method["from"] == "statd" or name == "diagnose":
-            continue
-        facts[name] = {key: method[key] for key in ("to", "requestFds", "resultFds")}
-        for part in ("params", "result"):
-            facts |= {f"{name} {part}.{field}": True for field in method[part] or {}}
-    return facts
-
-
 def metrics(release):
     """Types and labels by the manual, for the metrics whose name is in a program that serves
     metrics. A scrape lacks those of operatord and those that need a cluster."""
     page = release.source / "man/netclaim-metrics.7.scd"
-    if not page.exists():
-        return {}
     servers = [name for name in release.programs if release.has_option(name, "--metrics-address")]
     programs = b"".join((release.build / name).read_bytes() for name in servers)
     facts = {}
@@ -106,8 +91,7 @@ def schemas(release):
             if version["served"]:
                 name = f"{spec['names']['kind']}/{version['name']}"
                 found[name] = version["schema"]["openAPIV3Schema"]
-    if "schema" in release.commands():
-        found["parameters"] = json.loads(release.statctl("schema"))
+    found["parameters"] = json.loads(release.statctl("schema"))
     return found
 
 

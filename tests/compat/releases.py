@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""The releases of netclaim, built from the history and kept in the tests' cache.
+"""The last release of netclaim, built from the history and kept in the tests' cache.
 
-releases.py        builds those that are not built yet
+releases.py        builds it, unless it is built
 """
 
 import fcntl
@@ -15,23 +15,8 @@ import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# oldest first; a new release adds its own
-COMMITS = {
-    "0.1.0": "1b2788c",
-    "0.2.0": "1594f87",
-    "0.3.0": "d362fe0",
-    "0.4.0": "4149559",
-    "0.5.0": "08e3f145",
-    "0.6.0": "7bf955a3",
-    "0.7.0": "4ac3e239",
-}
-LAST = [*COMMITS][-1]  # benchmarks compare with it, and tests/local updates it
+LAST, COMMIT = "0.7.0", "4ac3e239"  # a new release puts its own here
 STAND_IN = "tests/bench/dmgr-standin"
-
-
-def since(version):
-    """This version and the later ones."""
-    return [*COMMITS][[*COMMITS].index(version) :]
 
 
 def output_of(*argv, **options):
@@ -66,25 +51,24 @@ class Release:
         return output_of(self.build / "statctl", *arguments)
 
 
-def directory_of(version):
+def directory():
     """Has the compiler's version in its name: a new Debian also has other libraries."""
     home = os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache"
     cache = pathlib.Path(os.environ.get("NETCLAIM_CACHE") or pathlib.Path(home) / "netclaim")
     compiler = output_of("gcc", "-dumpfullversion").strip()
-    return cache / "releases" / f"{COMMITS[version]}-gcc-{compiler}"
+    return cache / "releases" / f"{COMMIT}-gcc-{compiler}"
 
 
-def build(version, source):
-    commit = COMMITS[version]
-    print(f"building netclaim {version} from commit {commit}, once", flush=True)
+def build(source):
+    print(f"building netclaim {LAST} from commit {COMMIT}, once", flush=True)
     shutil.rmtree(source, ignore_errors=True)
     source.mkdir()
     archive = source / "source.tar"
     try:
-        output_of("git", "archive", "--output", archive, commit, cwd=ROOT)
+        output_of("git", "archive", "--output", archive, COMMIT, cwd=ROOT)
     except RuntimeError as e:
         advice = "the tests need the project's history; in a shallow clone: git fetch --unshallow"
-        raise RuntimeError(f"commit {commit} cannot be read: {advice}\n{e}") from None
+        raise RuntimeError(f"commit {COMMIT} cannot be read: {advice}\n{e}") from None
     output_of("tar", "-xf", archive, cwd=source)
     archive.unlink()
     # Without warnings, of which a newer compiler has more, and without the variables of a make
@@ -97,21 +81,20 @@ def build(version, source):
 
 
 @functools.cache
-def released(version):
-    """The Release of this version, which is built first if need be."""
-    source = directory_of(version)
+def last():
+    """The Release, which is built first if need be."""
+    source = directory()
     source.parent.mkdir(parents=True, exist_ok=True)
     with open(f"{source}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not (source / "built").exists():
-            build(version, source)
+            build(source)
             (source / "built").touch()
     return Release(source, source / "build/release")
 
 
 if __name__ == "__main__":
     try:
-        for wanted in COMMITS:
-            released(wanted)
+        last()
     except RuntimeError as error:
         sys.exit(str(error))

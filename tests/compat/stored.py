@@ -13,7 +13,7 @@ from procs import STATD_USER
 
 DIRECTORY = pathlib.Path(__file__).with_suffix("")
 NODE = "@NODE@"  # stands for the node's directory
-PATTERNS = "netclaim.yaml", "claims/*", "run/state/**/*", "ipam/*", "cni/**/*"
+PATTERNS = "netclaim.yaml", "claims/default_*", "claims/.*", "run/state/**/*", "ipam/*", "cni/**/*"
 MAX_PLAIN = 1 << 16  # a longer bundle is compressed
 
 
@@ -42,15 +42,16 @@ def save(name, bundle):
 def files_of(node):
     top = node.directory
     paths = [path for pattern in PATTERNS for path in top.glob(pattern) if path.is_file()]
-    return {str(p.relative_to(top)): p.read_text().replace(str(top), NODE) for p in paths}
+    return {str(p.relative_to(top)): p.read_bytes().decode().replace(str(top), NODE) for p in paths}
 
 
 def put_back(node, files):
     """As if the release had written them on this node, in this boot."""
     boot = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
+    old_boot = files.get("run/state/boot", boot)
     for name, text in files.items():
         path = node.directory / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(boot if path.name == "boot" else text.replace(NODE, str(node.directory)))
+        path.write_text(text.replace(old_boot, boot).replace(NODE, str(node.directory)))
         if name.startswith("claims/"):
             os.chown(path, *map(int, STATD_USER.split(":")))

@@ -31,7 +31,7 @@ BRIDGE = "br0"
 
 
 def recipes(source):
-    """The lists of networks in this source tree, by their first name. The manual's LAN is the World's."""
+    """The manual's lists of networks, by their first name. Its LAN is the World's."""
     text = "".join((source / guide).read_text() for guide in GUIDES)
     text = text.replace("192.168.1.", "192.0.2.").partition("\n## Recipes\n")[2]
     blocks = re.findall(r"```yaml\n(networks:.*?)```", text, re.DOTALL)
@@ -166,7 +166,7 @@ def with_values_of_the_plan(site, networks):
 @each_recipe
 @pytest.mark.second_tier("recipes")
 def test_through_an_update_and_a_reboot(site, name):
-    last = releases.released(releases.LAST)
+    last = releases.last()
     networks = on_any_node(recipes(last.source)[name])
     site.procs.build = last.build
     site.build(networks)

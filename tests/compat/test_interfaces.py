@@ -9,7 +9,7 @@ import pytest
 import interfaces
 
 
-@pytest.mark.parametrize("facts_of", [interfaces.options, interfaces.methods, interfaces.metrics])
+@pytest.mark.parametrize("facts_of", [interfaces.options, interfaces.metrics])
 def test_facts_are_kept(old, new, facts_of):
     assert interfaces.broken(facts_of(old), facts_of(new)) == []
     assert facts_of(new)

@@ -40,7 +40,7 @@ def update(node, uses):
 
 @pytest.fixture
 def old_node(procs, rundir, world):
-    procs.build = releases.released("0.7.0").build
+    procs.build = releases.last().build
     node = PlannedLan(procs, rundir, world)
     node.start_networks(ROUTED, DNS)
     return node

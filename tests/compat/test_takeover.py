@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What a release has prepared, attached and stored is taken over whole by the build under test."""
+"""This build takes over all that the last release has prepared, attached and stored."""
 
 import pathlib
 import shutil
@@ -9,8 +9,7 @@ import pytest
 import interfaces
 from nri_wire import CREATE, REMOVE, RUN, STOP
 from procs import wait_for
-from releases import since
-from updated_node import FROM_POOL, SHARE, TABLES, VF, Pod, make_pods
+from updated_node import FROM_POOL, SHARE, VF, Pod, make_pods
 
 pytestmark = pytest.mark.needs_root
 
@@ -31,9 +30,8 @@ def check_nothing_is_handed_out_twice(node, running):
     for pod in running:
         if pod.device != "nic0":
             assert pod.device in node.prepare(Pod(node, pod.device, {})).get("error", "")
-    others = [Pod(node, "dummy3", FROM_POOL)] if node.has_address_pools else []
-    if node.has_queues:
-        others.append(Pod(node, "nic0", {}, **SHARE | {"share": SHARE["share"][:-1] + "b"}))
+    others = [Pod(node, "dummy3", FROM_POOL)]
+    others.append(Pod(node, "nic0", {}, **SHARE | {"share": SHARE["share"][:-1] + "b"}))
     for other in others:
         assert "error" not in node.prepare(other)
     rows = node.rows()
@@ -45,8 +43,7 @@ def check_nothing_is_handed_out_twice(node, running):
     queues = [
         row["PreparedDevice"]["physicalQueueID"] for row in rows if row["Manager"] == "rxQueue"
     ]
-    assert len(set(addresses)) == 2 * node.has_address_pools
-    assert len(set(queues)) == 2 * node.has_queues
+    assert len(set(addresses)) == len(set(queues)) == 2
     for other in others:
         node.unprepare(other)
 
@@ -61,14 +58,9 @@ def end_pods(node, pods):
         node.unprepare(pod)
 
 
-@pytest.mark.parametrize(
-    "old, by_records",
-    [("0.1.0", False), *((version, by) for version in since("0.2.0") for by in (True, False))],
-    indirect=["old"],
-    ids={True: "records", False: "status of the claims"}.get,
-)
+@pytest.mark.parametrize("by_records", [True, False], ids=["records", "status of the claims"])
 def test_claims_are_taken_over(node, old, new, by_records):
-    """Each of the two stored formats is enough; 0.1.0 has no records."""
+    """Each of the two stored formats is enough."""
     running, waiting = make_pods(node)
     pods = [*running, waiting]
     host = node.host_links()
@@ -79,15 +71,16 @@ def test_claims_are_taken_over(node, old, new, by_records):
         node.event(RUN, pod)
         pod.check()
     node.sysfs.remove_netdev(VF, "vf0")  # as the kernel does when the link leaves
-    if not by_records and any("State" in row for row in node.rows()):
+    if not by_records:
         node.stop()  # it shows what only its records have, so it must start without them, too
         shutil.rmtree(node.state_dir)
         node.start(old, running)
         linked = sum(bool(pod.given_links()) for pod in running)
         wait_for(lambda: sum(row["State"] == "attached" for row in node.rows()) >= linked)
     shown, links = node.shown(pods), {pod: pod.given_links() for pod in pods}
-    # No release records when a problem began.
+    # It has not recorded when a problem began. No manual shows the column Note of an allocation.
     shown = {k: v for k, v in shown.items() if not (".Problems[" in k and k.endswith(".since"))}
+    shown = {fact: value for fact, value in shown.items() if not fact.endswith("].Note")}
     # A row has this field only until statd has inspected its device.
     shown = {fact: value for fact, value in shown.items() if not fact.endswith(".InspectionDue")}
     node.stop()
@@ -101,8 +94,6 @@ def test_claims_are_taken_over(node, old, new, by_records):
         return interfaces.broken(shown, node.shown(pods))
 
     wait_for(lambda: not changes(), 5, lambda: "\n".join(changes()) + "\nthe output of before")
-    for command in TABLES:
-        node.statctl(old, command)  # raises an error if it cannot read the new statd's answer
     for pod in pods:
         assert pod.given_links() == links[pod]
         before, again = (
@@ -124,10 +115,11 @@ def test_claims_are_taken_over(node, old, new, by_records):
     assert node.files_left() == [] and node.records() == {}
 
 
-@pytest.mark.parametrize("old", ["0.1.0"], indirect=True)
 @pytest.mark.parametrize("taken", [False, True], ids=["free IDs", "ID of another user"])
 def test_daemons_start_without_their_users(node, new, taken):
     """They take the IDs of the image, and statd accepts them."""
+    for path in node.directory / "passwd", node.directory / "group":
+        path.write_text("".join(path.read_text().splitlines(keepends=True)[:2]))
     if taken:
         with open(node.directory / "passwd", "a", encoding="utf-8") as passwd:
             passwd.write("backup:x:801:801::/:/bin/false\n")

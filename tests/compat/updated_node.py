@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A node that was set up for an old release, and runs that or a later one.
+"""A node that was set up for the last release, and runs that or a later one.
 
 Both get the same command lines, and the same users and groups: only those that the old release
 told its administrator to make.
@@ -34,8 +34,7 @@ class Pod:
         self.netns = node.world.pod(NamedPod)
         uid = str(uuid.uuid4())
         results, config = [nc.result(device, **share)], [nc.opaque(parameters)]
-        # 0.1.0 reads claims with this suffix only
-        self.claim = nc.Claim(node, f"claim-{uid[:8]}", results, config, uid, suffix=".yaml")
+        self.claim = nc.Claim(node, f"claim-{uid[:8]}", results, config, uid)
         self.sandbox = fake_runtime.pod(uuid.uuid4().hex, self.netns.path, uid)
 
     def ip(self, text):
@@ -57,22 +56,17 @@ def is_up(name):
 
 
 def make_pods(node):
-    """Pods that run at the update, with each kind of device that the release has, and a pod that
-    is only prepared."""
+    """Pods that run at the update, with each kind of device, and a pod that is only prepared."""
     sysctl = {"podIfName": "net1", "interfaceSysctlIPv4": {"arp_filter": "1"}}
-    function, expected = {}, []
-    if node.has_address_pools:  # the release that has these also has the options of links
-        function, expected = pod_links.together(["mtu", "routes", "rules", "neighbors"])
+    function, expected = pod_links.together(["mtu", "routes", "rules", "neighbors"])
+    address = [("addr show net1", [{"addr_info": [{"local": "10.30.0.1"}]}])]
     running = [
         Pod(node, "dummy0", sysctl, is_up("net1")),
         Pod(node, "0000-01-10-0", function | {"podIfName": "net1"}, expected + is_up("net1")),
         Pod(node, "0000-01-10-2", {}),
+        Pod(node, "dummy2", FROM_POOL, address),
+        Pod(node, "nic0", {}, **SHARE),
     ]
-    if node.has_address_pools:
-        address = [("addr show net1", [{"addr_info": [{"local": "10.30.0.1"}]}])]
-        running.append(Pod(node, "dummy2", FROM_POOL, address))
-    if node.has_queues:
-        running.append(Pod(node, "nic0", {}, **SHARE))
     return running, Pod(node, "dummy1", {"podIfName": "net2"}, is_up("net2"))
 
 
@@ -80,9 +74,6 @@ class UpdatedNode(nc.Netclaim):
     def __init__(self, procs, rundir, world, old, link_kind):
         super().__init__(procs, rundir)
         self.world, self.old, self.link_kind = world, old, link_kind
-        self.has_queues = "dmgr-rxqueue" in old.programs
-        self.has_address_pools = "ipam-cni" in old.programs
-        self.has_metrics = old.has_option("statd", "--metrics-address")
         self.runtime = fake_runtime.Runtime(rundir / "nri/nri.sock", "0.12", patient(10))
         (rundir / "nri").mkdir()
         self.client = self.kubelet()
@@ -111,9 +102,8 @@ class UpdatedNode(nc.Netclaim):
     def _make_accounts(self):
         accounts = {"netclaim": "u"}
         sysusers = self.old.source / "systemd/sysusers.conf"
-        if sysusers.exists():
-            lines = re.findall(r"^([ug])\s+([\w-]+)", sysusers.read_text(), re.MULTILINE)
-            accounts |= {name: kind for kind, name in lines}
+        lines = re.findall(r"^([ug])\s+([\w-]+)", sysusers.read_text(), re.MULTILINE)
+        accounts |= {name: kind for kind, name in lines}
         ids = {"root": 0} | {name: FIRST_ID + at for at, name in enumerate(accounts)}
         users = [name for name in ids if accounts.get(name) != "g"]
         passwd = [f"{name}:x:{ids[name]}:{ids[name]}::/:/bin/false\n" for name in users]
@@ -129,32 +119,27 @@ class UpdatedNode(nc.Netclaim):
                 "filter": {"deviceManagers": ["sr-iov"], "vendorIDs": ["0x8086"]},
             },
         ]
-        if self.has_queues:
-            managers["rxQueue"] = {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]}
-            pools.append({"name": "queues", "filter": {"deviceManagers": ["rxQueue"]}})
+        managers["rxQueue"] = {"enabled": True, "ifaces": [{"ifName": "nic0", "count": 2}]}
+        pools.append({"name": "queues", "filter": {"deviceManagers": ["rxQueue"]}})
         config = nc.config(managers, pools)
-        if self.has_address_pools:
-            ranges = [{"subnet": "10.30.0.0/24"}]
-            config["spec"]["addressPools"] = [{"name": "lan", "ranges": ranges}]
+        ranges = [{"subnet": "10.30.0.0/24"}]
+        config["spec"]["addressPools"] = [{"name": "lan", "ranges": ranges}]
         self.configure(config)
-        self.n_devices = 4 + 3 + self.has_queues
+        self.n_devices = 4 + 3 + 1
 
     def _command_lines(self):
         kubelet = f"--kubelet-dir={self.kubelet_dir}"
         statd = ["statd", f"--config={self.config_path}", f"--claims-dir={self.claims_dir}"]
-        if self.has_metrics:
-            statd.append(f"--metrics-address=unix:{self.runtime_dir}/metrics.sock")
+        statd.append(f"--metrics-address=unix:{self.runtime_dir}/metrics.sock")
         if self.release is not self.old:  # or each refusal takes half a minute
             statd.append("--prepare-wait=0")
         hook = ["nrihookd", f"--nri-socket={self.runtime.path}"]
-        if self.old.has_option("nrihookd", "--kubelet-dir"):
-            hook.append(kubelet)
+        hook.append(kubelet)
         yield statd
         yield ["netnsd"]
         yield ["dmgr-dummy" if self.link_kind == "dummy" else nc.STAND_IN]
         yield ["dmgr-sriov", f"--sysfs-root={self.sysfs.path}"]
-        if self.has_queues:
-            yield ["dmgr-rxqueue"]
+        yield ["dmgr-rxqueue"]
         yield hook
         yield ["draplugind", kubelet, f"--cdi-dir={self.cdi_dir}"]
 
@@ -232,7 +217,7 @@ class UpdatedNode(nc.Netclaim):
             facts |= interfaces.leaves(answer, f"statctl {command} ", command != "status")
             if f"statctl {command} .revision" in facts:  # counts from the start of statd
                 facts[f"statctl {command} .revision"] = "int"
-        return facts | (self.scraped() if self.has_metrics else {})
+        return facts | self.scraped()
 
     def scraped(self):
         with socket.socket(socket.AF_UNIX) as sock:

@@ -24,29 +24,19 @@ pytestmark = pytest.mark.needs_root
 
 
 @pytest.fixture
-def version(old):
-    return next(v for v in releases.COMMITS if releases.released(v) is old)
-
-
-@pytest.fixture
-def save(procs, old, version):
+def save(procs, old):
     procs.build = old.build
 
     def write(name, node):
         node.wait_status_written()
-        stored.save(f"{version}/{name}", stored.files_of(node))
+        stored.save(f"{releases.LAST}/{name}", stored.files_of(node))
 
     return write
 
 
-def since(v):
-    return pytest.mark.parametrize("old", releases.since(v), indirect=True)
-
-
-@since("0.3.0")
-def test_values(old, version):
+def test_values(old):
     values = yaml.safe_load((old.source / "k8s/values.yaml").read_text())
-    stored.save(f"{version}/values", values)
+    stored.save(f"{releases.LAST}/values", values)
 
 
 def test_devices(updated_node, old, save):
@@ -62,7 +52,6 @@ def test_devices(updated_node, old, save):
     save("devices", node)
 
 
-@since("0.3.0")
 @pytest.mark.parametrize("source", ["ranges", "ipam", "dhcp"])
 def test_child(procs, rundir, world, save, source):
     """Its address is not the first that a new pod would get."""
@@ -82,7 +71,6 @@ def test_child(procs, rundir, world, save, source):
     save(f"child-{source}", node)
 
 
-@since("0.4.0")
 def test_filter(procs, rundir, world, save):
     node = FilterNode(procs, rundir, world)
     node.start_filtered(ingress=[{"ports": [{"port": 80}]}], antiSpoofing=True)
@@ -90,17 +78,15 @@ def test_filter(procs, rundir, world, save):
         save("filter", node)
 
 
-@since("0.5.0")
-def test_routing(procs, rundir, world, version, save):
+def test_routing(procs, rundir, world, save):
     node = LanNode(procs, rundir, world)
     network = NETWORK | {"gateway": ROUTER[0]}
     network |= {"parameters": {"interface": {"sourceRoutingOnly": True}}}
-    node.start_networks(network | ({} if version == "0.5.0" else {"addressSpace": "lab"}))
+    node.start_networks(network | {"addressSpace": "lab"})
     with node.use("lan-0"):
         save("routing", node)
 
 
-@since("0.4.0")
 def test_lost_device(procs, rundir, world, save):
     node = LanNode(procs, rundir, world)
     node.start_networks(NETWORK | {"parent": UPLINK})
@@ -110,7 +96,6 @@ def test_lost_device(procs, rundir, world, save):
     save("lost", node)
 
 
-@since("0.3.0")
 def test_failed_attach(procs, rundir, world, save):
     node = LanNode(procs, rundir, world)
     node.start_on_lan()
@@ -122,14 +107,12 @@ def test_failed_attach(procs, rundir, world, save):
     save("failed", node)
 
 
-@since("0.3.0")
 def test_queues(queue_node, save):
     queue_node.ethtool("-X nic0 weight 1 0 3 1 0 0 2 2")
     queue_node.start()
     save("rss", queue_node)
 
 
-@since("0.7.0")
 def test_host(procs, rundir, world, save):
     node = PlanningNode(procs, rundir, world)
     node.start(NETWORK | {"gateway": ROUTER[0]})

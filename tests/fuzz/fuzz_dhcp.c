@@ -14,14 +14,13 @@ static void check_lease(const struct lease *lease)
 	struct address_result result, again = {0};
 	cleanup_buf struct buf packed = BUF_INIT;
 	struct err err = ERR_INIT;
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
 	assert(lease->renew_s <= lease->rebind_s && lease->rebind_s <= lease->seconds && lease->renew_s > 0);
 	lease_result(lease, &result);
 	rec_pack(&rec_address_result, &result, &packed);
-	assert(mp_check(packed.data, packed.len, &err) == 0);
-	c = mp_cursor(packed.data);
-	assert(rec_unpack(&rec_address_result, &c, &again, &err) == 0);
+	assert(mp_check(mp_open(&doc, packed.data, packed.len), &err) == 0);
+	assert(rec_unpack(&rec_address_result, &doc.root, &again, &err) == 0);
 	assert(rec_equal(&rec_address_result, &result, &again));
 	rec_fini(&rec_address_result, &result);
 	rec_fini(&rec_address_result, &again);

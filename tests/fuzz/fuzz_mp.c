@@ -22,54 +22,34 @@ static int scan_by_bytes(const uint8_t *data, size_t size, struct mp_scan *scan)
 static void check_round_trip(const json_t *tree)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	struct mp_scan scan = {0};
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err = ERR_INIT;
-	struct mp_cursor cursor;
 	json_t *again;
 
 	mp_encode(tree, &bytes);
-	assert(mp_scan(&scan, bytes.data, bytes.len, RPC_MAX_MESSAGE, &err) == 1);
-	assert(scan.at == bytes.len);
-	assert(mp_check(bytes.data, bytes.len, &err) == 0);
-	cursor = mp_cursor(bytes.data);
-	again = mp_tree(&cursor);
+	assert(mp_read(&doc, bytes.data, bytes.len, RPC_MAX_MESSAGE, &err) == (ssize_t)bytes.len);
+	again = mp_tree(&doc.root);
 	assert(json_equal(tree, again));
 	json_decref(again);
-}
-
-/* What the quick reader of JSON takes, jansson reads as the same value. */
-static void check_compact_json(const char *text, size_t len)
-{
-	cleanup_buf struct buf quick = BUF_INIT, usual = BUF_INIT;
-	json_t *tree;
-
-	if (!mp_from_compact_json(text, len, &quick))
-		return;
-	tree = json_loadb(text, len, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES, NULL);
-	assert(tree);
-	mp_encode(tree, &usual);
-	assert(quick.len == usual.len && memcmp(quick.data, usual.data, quick.len) == 0);
-	json_decref(tree);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct mp_scan whole = {0}, by_bytes = {0};
-	struct mp_cursor cursor = mp_cursor(data);
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err = ERR_INIT;
 	json_t *tree;
 	int r = mp_scan(&whole, data, size, RPC_MAX_MESSAGE, &err);
 
-	check_compact_json((const char *)data, size);
 	assert(scan_by_bytes(data, size, &by_bytes) == r);
 	if (r <= 0)
 		return 0;
 	assert(whole.at <= size && by_bytes.at == whole.at);
-	if (mp_check(data, whole.at, &err) < 0) {
+	if (mp_check(mp_open(&doc, data, whole.at), &err) < 0) {
 		assert(err.kind == ERR_INVALID);
 		return 0;
 	}
-	tree = mp_tree(&cursor);
+	tree = mp_tree(&doc.root);
 	check_round_trip(tree);
 	json_decref(tree);
 	return 0;

@@ -76,28 +76,24 @@ static void check_wire_round_trip(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_free void *again = xcalloc(1, desc->size);
 	cleanup_buf struct buf bytes = BUF_INIT;
-	struct mp_scan scan = {0};
-	struct mp_cursor cursor;
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err = ERR_INIT;
 
 	rec_pack(desc, rec, &bytes);
-	assert(mp_scan(&scan, bytes.data, bytes.len, RPC_MAX_MESSAGE, &err) == 1);
-	assert(scan.at == bytes.len && mp_check(bytes.data, bytes.len, &err) == 0);
-	cursor = mp_cursor(bytes.data);
-	assert(rec_unpack(desc, &cursor, again, &err) == 0);
-	assert(cursor.at == (const uint8_t *)bytes.data + bytes.len);
+	assert(mp_read(&doc, bytes.data, bytes.len, RPC_MAX_MESSAGE, &err) == (ssize_t)bytes.len);
+	assert(rec_unpack(desc, &doc.root, again, &err) == 0);
 	assert(rec_equal(desc, rec, again));
 	rec_fini(desc, again);
 }
 
 /* What the tree is decoded to, the bytes are, whether that is a record or the words why not. */
-static void decode(const struct rec_desc *desc, const json_t *tree, struct mp_cursor bytes)
+static void decode(const struct rec_desc *desc, const json_t *tree, const msgpack_object *bytes)
 {
 	cleanup_free void *rec = xcalloc(1, desc->size), *unpacked = xcalloc(1, desc->size);
 	struct err err = ERR_INIT, wire_err = ERR_INIT;
 	int r = rec_decode(desc, tree, REC_LENIENT, "", NULL, rec, &err);
 
-	assert(rec_unpack(desc, &bytes, unpacked, &wire_err) == r);
+	assert(rec_unpack(desc, bytes, unpacked, &wire_err) == r);
 	if (r < 0) {
 		assert(err.kind == ERR_INVALID && wire_err.kind == ERR_INVALID);
 		assert(strcmp(err.message, wire_err.message) == 0);
@@ -112,32 +108,19 @@ static void decode(const struct rec_desc *desc, const json_t *tree, struct mp_cu
 	rec_fini(desc, unpacked);
 }
 
-/* The third element of the list that the input is. */
-static struct mp_cursor third(const uint8_t *data)
-{
-	struct mp_cursor c = mp_cursor(data);
-
-	(void)mp_next(&c);
-	mp_skip(&c);
-	mp_skip(&c);
-	return c;
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct mp_cursor cursor = mp_cursor(data);
+	cleanup_mp_doc struct mp_doc doc = {0};
 	const struct rec_desc *desc;
-	struct mp_scan scan = {0};
 	struct err err = ERR_INIT;
 	json_t *input;
 
-	if (mp_scan(&scan, data, size, RPC_MAX_MESSAGE, &err) <= 0 ||
-		mp_check(data, scan.at, &err) < 0)
+	if (mp_read(&doc, data, size, RPC_MAX_MESSAGE, &err) < 0)
 		return 0;
-	input = mp_tree(&cursor);
+	input = mp_tree(&doc.root);
 	desc = choose(input);
 	if (desc && json_array_size(input) == 3)
-		decode(desc, json_array_get(input, 2), third(data));
+		decode(desc, json_array_get(input, 2), &doc.root.via.array.ptr[2]);
 	json_decref(input);
 	return 0;
 }

@@ -134,6 +134,7 @@ static void send_all(int to, struct input in, size_t n_fds)
 static void check_said(int from)
 {
 	cleanup_buf struct buf said = BUF_INIT;
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct mp_scan scan = {0};
 	struct err err = ERR_INIT;
 	char bytes[4096];
@@ -144,7 +145,7 @@ static void check_said(int from)
 	while (said.len > 0) {
 		if (mp_scan(&scan, said.data, said.len, RPC_MAX_MESSAGE, &err) == 0)
 			return;
-		assert(mp_check(said.data, scan.at, &err) == 0);
+		assert(mp_check(mp_open(&doc, said.data, scan.at), &err) == 0);
 		buf_shift(&said, scan.at);
 		scan = (struct mp_scan){0};
 	}

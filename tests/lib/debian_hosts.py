@@ -60,13 +60,13 @@ def build(suite, version, scratch):
         output_of("make", "-s", "deb", cwd=ROOT)
         return ROOT
     if suite == OWN_SUITE:
-        output_of("cp", "-a", releases.released(version).source, source)
+        output_of("cp", "-a", releases.last().source, source)
         environment = {"PATH": os.environ["PATH"], "CFLAGS": "-g0"}
         output_of("make", "-s", "WARN=", "deb", cwd=source, env=environment)
         return source
     if version:
         without_build = shutil.ignore_patterns("build")
-        shutil.copytree(releases.released(version).source, source, ignore=without_build)
+        shutil.copytree(releases.last().source, source, ignore=without_build)
     else:
         for path in lint.sources():
             copy = source / path.relative_to(ROOT)
@@ -78,13 +78,13 @@ def build(suite, version, scratch):
 
 @functools.cache
 def package(suite=None, version=None):
-    """The package of a released version, by default that of this checkout."""
+    """The package of the last release if a version is named, by default that of this checkout."""
     if BUILD.name != "release":
         pytest.skip("the package has the release build")
     suite = suite or OWN_SUITE
     directory = tools.cache() / "debian-hosts" / suite / "packages"
     directory.mkdir(parents=True, exist_ok=True)
-    path = directory / f"{releases.COMMITS[version] if version else checksum_of_sources()}.deb"
+    path = directory / f"{releases.COMMIT if version else checksum_of_sources()}.deb"
     with open(f"{directory}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not path.exists():

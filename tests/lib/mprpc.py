@@ -6,7 +6,7 @@ the table of which method carries descriptors.
 A connection is a Peer. Either end may call:
 
     peer = mprpc.connect(path, {"front.ready": on_ready})
-    settings = peer.call("front.hello", {"role": "test", "version": "0"})
+    settings = peer.call("front.hello", {"role": "test", "version": VERSION})
     peer.notify("front.state", {"state": "registered"})
 
     server = mprpc.Server(path, {"claim.prepare": prepare}).start()
@@ -26,6 +26,9 @@ import threading
 
 import msgpack
 
+from procs import ROOT
+
+VERSION = (ROOT / "VERSION").read_text().strip()  # statd refuses a hello of another one
 from procs import listen_as_statd
 
 REQUEST, RESPONSE, NOTIFICATION = 0, 1, 2
@@ -36,6 +39,10 @@ DESCRIPTORS = {
     "device.check": (1, 0),
     "device.attach": (2, 0),
     "device.probe": (1, 0),
+    "device.solicit": (1, 0),
+    "device.watch": (1, 0),
+    "device.inspect": (1, 0),
+    "device.try": (2, 0),
     "device.rdma": (2, 0),
     "netns.rdma": (1, 0),
     "device.detach": (2, 0),

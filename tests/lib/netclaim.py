@@ -57,6 +57,19 @@ def opaque(parameters, requests=None, driver=DRIVER, source="FromClaim"):
     return entry
 
 
+def note(row):
+    """What the pod of an allocation lacks, as one text."""
+    return "; ".join(p["message"] for p in row.get("Problems", ()) if p["kind"] in ("incomplete", "no-lease"))
+
+
+def has_problem(row, kind):
+    return any(problem["kind"] == kind for problem in row.get("Problems", ()))
+
+
+def is_unfinished(row):
+    return row["State"] in ("preparing", "releasing")
+
+
 def read_record(path):
     """The version that counts of a record, the last."""
     return json.loads(path.read_text().splitlines()[-1])
@@ -146,7 +159,7 @@ class Netclaim:
         """A connection to statd in the role of a nrihookd that is registered with its runtime."""
         self.leave_nrihookd()
         self.hook = mprpc.connect(self.runtime_dir / "front.sock")
-        self.hook.call("front.hello", {"role": "nrihookd", "version": "0"})
+        self.hook.call("front.hello", {"role": "nrihookd", "version": mprpc.VERSION})
         self.hook.notify("front.state", {"state": "registered"})
         self.wait_peer("nrihookd", "registered")
         return self.hook
@@ -284,8 +297,7 @@ class MockManager:
     advertised one is in prepared, what attaching answers on top of the name in attached, and reclaiming in
     reclaimed; rebuild(name) makes the device that one is restored as."""
 
-    def __init__(self, netclaim, manager_type, devices, prepared=None, leftovers=(), rebuild=dedicated,
-                 can=("bonds", "drivers")):
+    def __init__(self, netclaim, manager_type, devices, prepared=None, leftovers=(), rebuild=dedicated):
         self.calls = []
         self.rebuild = rebuild
         self.leftovers = list(leftovers)
@@ -293,14 +305,19 @@ class MockManager:
         self.prepared = prepared or {}
         self.attached = {}
         self.reclaimed = {}
+        self.on_host = set()
         self.devices = devices
         methods = {"manager.configure": self._configure, "device.restore": self._restore, "device.audit": self._audit, "device.setup": self._setup,
                    "device.observe": self._observe, "device.recover": self._setup, "device.free": self._empty,
                    "device.check": self._check, "device.attach": self._attach,
                    "device.detach": self._detach, "device.reclaim": self._reclaim}
+        methods |= {f"device.{name}": self._empty for name in ("inspect", "watch", "try", "ask", "solicit")}
+        methods["device.survey"] = lambda _: {"hash": 1}
+        methods["device.probe"] = lambda _: {"waitsFor": "nothing"}
+        methods["device.verify"] = self._verify
         self.peer = mprpc.connect(netclaim.runtime_dir / "manager.sock",
                                   {name: self._recorded(name, handler) for name, handler in methods.items()})
-        hello = self.peer.call("manager.hello", {"type": manager_type, "version": "0", "can": list(can)})
+        hello = self.peer.call("manager.hello", {"type": manager_type, "version": mprpc.VERSION})
         self.config = hello["config"]
         procs_module.wait_for(lambda: self.asked("device.restore"), 5, "device.restore")
         self.publish(devices)
@@ -311,6 +328,14 @@ class MockManager:
 
     def close(self):
         self.peer.close()
+
+    def let_appear(self, name):
+        """The device's link is on the host, until it is attached again."""
+        self.on_host.add(name)
+        self.peer.notify("manager.appeared", {"name": name})
+
+    def _verify(self, params):
+        return {"back": params["device"]["name"] in self.on_host}
 
     def fail_once(self, method, device, error):
         def fail():
@@ -366,4 +391,5 @@ class MockManager:
         return self.reclaimed
 
     def _attach(self, params):
+        self.on_host.discard(params["allocation"]["device"]["name"])
         return {"ifName": params["ifName"], **self.attached}

@@ -37,15 +37,25 @@ class Use:
 
     numbers = itertools.count(1)
 
-    def __init__(self, node, device, parameters):
+    def __init__(self, node, device, parameters, name=None):
         """device: its name, or a list of names for one request."""
         self.node, self.pod = node, None
-        name = f"c{next(self.numbers)}"
+        name = name or f"c{next(self.numbers)}"
         self.sandbox = {"podUID": f"pod-{name}", "sandboxID": f"sandbox-{name}"}
         self.attach_with = {}  # more fields of pod.attach
         config = [nc.opaque(parameters)] if parameters else []
         results = [nc.result(each) for each in ([device] if isinstance(device, str) else device)]
         self.claim = nc.Claim(node, name, results, config, pod_uid=f"pod-{name}")
+
+    @classmethod
+    def of_file(cls, node, path):
+        """For a claim that the node has already."""
+        use, claim = cls(node, [], None, "unused"), json.loads(path.read_text())
+        use.claim.path.unlink()
+        use.claim.object, use.claim.path = claim, path
+        use.claim.name, use.claim.uid = claim["metadata"]["name"], claim["metadata"]["uid"]
+        use.sandbox["podUID"] = claim["status"]["reservedFor"][0]["uid"]
+        return use
 
     def book(self, **capacity):
         """Makes it a claim for a share of its device."""

@@ -47,11 +47,12 @@ class PlayedPlugin:
         if verb == "clean":
             self.own_pods = []
         pools = [{"name": n["name"], "settings": n, "freeDevices": 9} for n in self.networks]
-        planned = {network["name"]: {"result": "good"} for network in self.networks}
+        good = {"isNetwork": True, "isPlanned": True, "verdict": {"result": "good"}}
+        planned = [{"name": network["name"]} | good for network in self.networks]
         replies = {
             "pods": {"items": self.own_pods},
             "node": {"pools": pools},
-            "ask": {"networks": planned, "hasNRI": True},
+            "ask": {"node": {"pools": planned, "hasStatd": True, "hasNRISocket": True}},
         }
         return json.dumps(replies.get(verb, {}))
 

@@ -36,6 +36,8 @@ SYSTEMS = {
 }
 
 each_system = pytest.fixture(params=SYSTEMS)
+# One test of each command has this mark. The others run only with Debian's tools.
+on_each_system = pytest.mark.parametrize("plugin", SYSTEMS, indirect=True)
 
 
 def plugin_on(system, directory):

@@ -14,7 +14,7 @@ def _section(path, manager):
     peer = mprpc.connect(path, {"device.restore": lambda *_: {"verdicts": []},
                                 "device.audit": lambda *_: {"leftovers": []}})
     try:
-        return peer.call("manager.hello", {"type": manager, "version": "0"})["config"]
+        return peer.call("manager.hello", {"type": manager, "version": mprpc.VERSION})["config"]
     except mprpc.Error as e:
         assert "not enabled" in e.message, e
         return None
@@ -30,7 +30,7 @@ def understood(procs, directory, configuration):
     statd = netclaim.start_statd()
     told = {manager: _section(netclaim.runtime_dir / "manager.sock", manager) for manager in MANAGERS}
     front = mprpc.connect(netclaim.runtime_dir / "front.sock")
-    told["front"] = front.call("front.hello", {"role": "draplugind", "version": "0"})
+    told["front"] = front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     front.close()
     for key in ("ready", "stateDev", "stateIno", "netnsDev", "netnsIno"):  # of this start, not of the configuration
         del told["front"][key]

@@ -63,7 +63,7 @@ class Hosts(contextlib.ExitStack):
         tcp.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         for sock, answer in (tcp, answer_tcp), (udp, answer_udp):
             self._serve(sock, ("", PORT), answer, name)
-        tcp.listen(socket.SOMAXCONN)
+        tcp.listen(4096)  # all calls come before the first accept; socket.SOMAXCONN may be 128
 
     def announce(self, name, address):
         """As MetalLB: the host answers its neighbors on eth0 for an address that is on no link."""

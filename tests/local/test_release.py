@@ -21,7 +21,7 @@ def runs(cluster, build):
 
 
 def test_update_under_a_ping(cluster, tmp_path):
-    last = releases.released(releases.LAST)
+    last = releases.last()
     cluster.registry.add(releases.LAST, make_image(tmp_path, last.build))
     cluster.run(*HELM, "install", "netclaim", last.source / "k8s", "--set=operator.enabled=true")
     cluster.kubectl("apply", "-f", "k8s/examples/cluster-lan.yaml")

@@ -27,7 +27,7 @@ class AddressPools:
             pool = interface.get("addressPool")
             addresses = [entry["address"].partition("/")[0] for entry in interface.get("addresses", ())]
             addresses = [address for address in addresses if pool and address.startswith(NETS[pool])]
-            if pool and len(addresses) != 1 and not row.get("Unfinished"):
+            if pool and len(addresses) != 1 and not nc.is_unfinished(row):
                 found[f"address of {row['DeviceName']}"] = f"{addresses} of pool {pool}"
             for address in addresses:
                 owners[address].append(row["DeviceName"])

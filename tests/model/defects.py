@@ -22,7 +22,6 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests/compat"))
 
-import releases
 
 NOT_COPIED = shutil.ignore_patterns(".git", "build", "__pycache__")
 
@@ -66,13 +65,6 @@ DEFECTS = (
         "macvlan", "does not have its link"),
 )
 
-# found/NAME.twin -> the release that has the defect, and a part of the difference
-RELEASED = {
-    "parent-goes-again-during-the-repair": ("0.4.0", "running: ipv6.conf.net1.accept_ra 1"),
-    "adapters-exchange-their-names": ("0.4.0", "running: net1 parent lan"),
-    "host-access-beside-anti-spoofing": ("0.4.0", "new:     the node reaches the IPv4 address of lan"),
-}
-
 
 def put_back(defect, root):
     for name, right, wrong in defect.changes:
@@ -106,27 +98,14 @@ def find(defect, build_dir, arguments):
     return is_found
 
 
-def find_in_release(name):
-    """The same for a walk that the twin walk has saved."""
-    version, shown_by = RELEASED[name]
-    done = subprocess.run([sys.executable, ROOT / "tests/model/twin_walk.py", "--replay", ROOT / f"tests/model/found/{name}.twin"],
-                          env={**os.environ, "NETCLAIM_BUILD": str(releases.released(version).build)},
-                          stdout=subprocess.PIPE, text=True, check=False)
-    is_found = done.returncode == 1 and shown_by in done.stdout
-    print(f"{name} (in release {version}): {'found' if is_found else 'NOT FOUND'}",
-          shown_by if is_found else done.stdout, sep="\n    ", flush=True)
-    return is_found
-
-
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--build", type=pathlib.Path, default=ROOT / "build/release", help="of the right program")
     parser.add_argument("--seconds", default="600", help="to look for each (600)")
-    parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join([*(d.name for d in DEFECTS), *RELEASED])} (all)")
+    parser.add_argument("names", nargs="*", metavar="NAME", help=f"{', '.join(d.name for d in DEFECTS)} (all)")
     options = parser.parse_args()
     chosen = [defect for defect in DEFECTS if not options.names or defect.name in options.names]
     found = [find(defect, options.build.resolve(), ["--seconds", options.seconds]) for defect in chosen]
-    found += [find_in_release(name) for name in RELEASED if not options.names or name in options.names]
     return 0 if found and all(found) else 1
 
 

@@ -273,6 +273,8 @@ def release(world, device, recovers=False):
             return
         if row and (row.at.startswith(BEYOND) or device in w.missing and w.loss == "driver"):
             yield REFUSED, w.row(device, leaving=True)
+        if row and recovers and row.at.startswith(BEYOND) and not w.physical:
+            yield REFUSED, w.row(device, unclean=True, at=HOST)  # its link is made anew
         if not row or not row.at.startswith(BEYOND) or not w.physical:
             yield OK, w.put("rows", device, None)
     for answer, w in chain(detach(world, device), free):

@@ -932,7 +932,7 @@ class Machine:
 
     def see_faults(self):
         """Each is in the table, and a taint of the device that is offered."""
-        unclean = {row["DeviceName"] for row in self.node.rows() if "NotClean" in row}
+        unclean = {row["DeviceName"] for row in self.node.rows() if nc.has_problem(row, "not-clean")}
         devices = self.node.rows(nc.DEVICES)
         faults = {f"{row['Name']} {fault['fault']}" for row in devices for fault in row.get("Faults", ())}
         due = {f"{row['Name']} not-clean": "not in the table yet" for row in devices if row["Name"] in unclean}

@@ -18,6 +18,7 @@ import time
 import pytest
 
 import mprpc
+import netclaim as nc
 from lan_node import LanNode, addresses_of, kinds, pod_named
 from procs import wait_for
 from world import LAN, UPLINK, reaches
@@ -172,7 +173,7 @@ class Walk:
             *(
                 f"{row['PodName']}: {row['Note']}"
                 for row in self.node.rows()
-                if row.get("LeaseLost")
+                if nc.has_problem(row, "no-lease")
             ),
             *filter(None, (self.untruth_of(name, use) for name, use in self.pods.items())),
         ]

@@ -49,16 +49,13 @@ static void assert_sendable(void)
 {
 	struct device_list back = {0};
 	struct buf bytes = {0};
-	struct mp_scan scan = {0};
-	struct mp_cursor c;
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err;
 
 	device_list_fit_notes(&list);
 	rec_pack(&rec_device_list, &list, &bytes);
-	ck_assert_int_eq(mp_scan(&scan, bytes.data, bytes.len, 16 << 20, &err), 1);
-	ck_assert_msg(mp_check(bytes.data, bytes.len, &err) == 0, "%s", err.message);
-	c = mp_cursor(bytes.data);
-	ck_assert_msg(rec_unpack(&rec_device_list, &c, &back, &err) == 0, "%s", err.message);
+	ck_assert_msg(mp_read(&doc, bytes.data, bytes.len, 16 << 20, &err) > 0, "%s", err.message);
+	ck_assert_msg(rec_unpack(&rec_device_list, &doc.root, &back, &err) == 0, "%s", err.message);
 	ck_assert(rec_equal(&rec_device_list, &list, &back));
 	rec_fini(&rec_device_list, &back);
 	buf_fini(&bytes);

@@ -184,8 +184,8 @@ static const struct bad_row {
 		"f:2:2: did not find expected ',' or ']' while parsing a flow sequence", 0},
 	{"a: b: c\n", "f:1:5: mapping values are not allowed in this context", 0},
 	{"a: b\nc: \x01\n", "f:2:4: control characters are not allowed", 0},
-	{"\xff\xfe\0\0a\0\0\0", "f: is in UTF-32: save it as UTF-8", 8},
-	{"a: \0b\n", "f:1: has a NUL byte, so it is not a text file", 6},
+	{"\xff\xfe\0\0a\0\0\0", "f:1: has a NUL byte: if it is a text file, save it as UTF-8", 8},
+	{"a: \0b\n", "f:1: has a NUL byte: if it is a text file, save it as UTF-8", 6},
 	{"{\"a\": \"\\u0000\"}",
 		"f:1:14: \\u0000 is not allowed without JSON_ALLOW_NUL near '\"\\u0000\"'", 0},
 	{"{\"a\": 9223372036854775808}", "f:1:25: too big integer near '9223372036854775808'",
@@ -302,13 +302,10 @@ START_TEST(utf16_is_read)
 		"\xff\xfe" "a\0:\0 \0\xe9\0\x3d\xd8\0\xde",
 		"\xfe\xff\0a\0:\0 \0\xe9\xd8\x3d\xde\0",
 	};
+	struct doc *doc = parse(texts[_i], 14);
 
-	for (size_t skipped = 0; skipped <= 2; skipped += 2) { /* the byte order mark */
-		struct doc *doc = parse(texts[_i] + skipped, 14 - skipped);
-
-		ck_assert_str_eq(json_string_value(json_object_get(doc_root(doc), "a")), "\xc3\xa9\xf0\x9f\x98\x80");
-		doc_free(doc);
-	}
+	ck_assert_str_eq(json_string_value(json_object_get(doc_root(doc), "a")), "\xc3\xa9\xf0\x9f\x98\x80");
+	doc_free(doc);
 }
 END_TEST
 

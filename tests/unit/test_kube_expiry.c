@@ -58,34 +58,35 @@ START_TEST(a_token_states_its_end)
 }
 END_TEST
 
-#define PEM(text) "-----BEGIN CERTIFICATE-----\n" text "\n-----END CERTIFICATE-----\n"
+#define PEM(text) "-----BEGIN CERTIFICATE-----\n" text "-----END CERTIFICATE-----\n"
+#define OF_2027                                                                                \
+	"MIIBLDCB36ADAgECAhQdY3GO48DmutvBgzV5WSsBUlFdTDAFBgMrZXAwDDEKMAgG\n"                   \
+	"A1UEAwwBYTAeFw0yNzAxMDgxODM4MzNaFw0yNzA0MTgxODM4MzNaMAwxCjAIBgNV\n"                   \
+	"BAMMAWEwKjAFBgMrZXADIQA8qYjnU0Y7UangAqQi2mLrrwNDnBmF8d5BB/Xs2Fku\n"                   \
+	"maNTMFEwHQYDVR0OBBYEFKYiKA1AWurjg1Z0dJ6Crt76qll1MB8GA1UdIwQYMBaA\n"                   \
+	"FKYiKA1AWurjg1Z0dJ6Crt76qll1MA8GA1UdEwEB/wQFMAMBAf8wBQYDK2VwA0EA\n"                   \
+	"NvC+fKXpZ7QxQ32lbS17zR7as93Hh2/AR1leDyvLdyQfozRNSWHmYKJLnG0jvAsX\n"                   \
+	"EAcqbO0VFF/82kcTknzZCQ==\n"
+#define OF_2051                                                                                \
+	"MIIBLjCB4aADAgECAhRDP6fnum9kWHBSUC5zVh4T/wlvBzAFBgMrZXAwDDEKMAgG\n"                   \
+	"A1UEAwwBYTAgFw0yNzAxMDgxODM4MzNaGA8yMDUxMDgzMDE4MzgzM1owDDEKMAgG\n"                   \
+	"A1UEAwwBYTAqMAUGAytlcAMhAEJw9Y8F5oD443uGmGKqOBVt4bnModGJNFaiMYkq\n"                   \
+	"924Wo1MwUTAdBgNVHQ4EFgQUi8dndgp7IE+/4a1cLOVcO5ClLyQwHwYDVR0jBBgw\n"                   \
+	"FoAUi8dndgp7IE+/4a1cLOVcO5ClLyQwDwYDVR0TAQH/BAUwAwEB/zAFBgMrZXAD\n"                   \
+	"QQBF1BrJ6+2Nn3kDZIbjJPkb++f06HBY3YjiHTfrgI+5rw45cduH292SxA5ghlN7\n"                   \
+	"XU65Y/xdKp9t5extMxtBY3cL\n"
 
-/* These certificates lack the fields after the validity. */
 static const struct certificate_row {
 	const char *pem;
 	int64_t expires_s;
 } certificate_rows[] = {
-	/* the last UTCTime */
-	{PEM("MC4wLKADAgECAgEBMAAwADAeFw0yMDAxMDEwMDAwMDBaFw00OTEyMzEyMzU5NTla"), 2524607999},
-	/* the first GeneralizedTime */
-	{PEM("MDAwLqADAgECAgEBMAAwADAgFw0yMDAxMDEwMDAwMDBaGA8yMDUwMDEwMTAwMDAw"
-	     "MFo="),
-		2524608000},
-	/* version 1 */
-	{PEM("MCkwJwIBATAAMAAwHhcNMjAwMTAxMDAwMDAwWhcNNDkxMjMxMjM1OTU5Wg=="), 2524607999},
-	/* the first of a chain, after other text, with blanks and CRLF */
-	{"subject=a\n" PEM("MC4wLKADAgECAgEBMAAwADAeFw0yMDAxMDEwMDAwMDBaFw00OTEyMzEyMzU5NTla"
-			   " \r")
-			PEM("MDAwLqADAgECAgEBMAAwADAgFw0yMDAxMDEwMDAwMDBaGA8yMDUwMDEwMTAwMDAw"
-			    "MFo="),
-		2524607999},
-	/* truncated */
-	{PEM("MC4wLKADAgECAgEBMAAwADAeFw0yMDAxMDEwMDAwMDBaFw00OTEyMzEyMzU5NTk="), INVALID},
-	/* a letter in the time */
-	{PEM("MC4wLKADAgECAgEBMAAwADAeFw0yMDAxMDEwMDAwMDBaFw00OTEyMzEyMzU5NXha"), INVALID},
-	/* empty */
+	{PEM(OF_2027), 1808073513},
+	/* from 2050 on the time has another form */
+	{PEM(OF_2051), 2577033513},
+	/* the first of a chain, after other text */
+	{"subject=a\n" PEM(OF_2027) PEM(OF_2051), 1808073513},
+	{PEM("MC4wLKADAgECAgEBMAAwADAeFw0yMDAxMDEwMDAwMDBaFw00OTEyMzEyMzU5NTk=\n"), INVALID},
 	{PEM(""), INVALID},
-	/* no PEM */
 	{"text", INVALID},
 };
 

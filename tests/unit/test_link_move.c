@@ -495,7 +495,7 @@ START_TEST(taken_name_brings_the_link_back)
 	cleanup_link_info struct link_info link = {0};
 
 	add_link(&t.pod, NET1, NULL, &link);
-	give_fails(ERR_CONFLICT);
+	give_fails(ERR_NAME_TAKEN);
 	assert_on_host();
 	ck_assert(has(&t.pod, NET1));
 }
@@ -519,7 +519,7 @@ START_TEST(both_names_taken_in_the_pod_leave_the_link_on_the_host)
 
 	add_link(&t.pod, LINK, NULL, &link);
 	add_link(&t.pod, NET1, NULL, &other);
-	give_fails(ERR_CONFLICT);
+	give_fails(ERR_NAME_TAKEN);
 	assert_on_host();
 }
 END_TEST
@@ -547,7 +547,7 @@ START_TEST(name_taken_meanwhile_brings_the_link_back)
 
 	requests.before_move = take_name_in_pod;
 	FAIL(give(ways[_i].if_name, &ret));
-	ck_assert_int_eq(t.err.kind, ERR_CONFLICT);
+	ck_assert_int_eq(t.err.kind, _i ? ERR_CONFLICT : ERR_NAME_TAKEN); /* the second moves under a name of its own */
 	assert_on_host();
 }
 END_TEST
@@ -1219,12 +1219,12 @@ START_TEST(names_in_the_pod_collide)
 	OK(nl_link_add_altname(&t.pod, link.ifindex, "alt0", &t.err));
 	OK(check_name(NET1, UID));
 	FAIL(check_name("eth0", UID));
-	ck_assert_int_eq(t.err.kind, ERR_CONFLICT);
+	ck_assert_int_eq(t.err.kind, ERR_NAME_TAKEN);
 	ck_assert_str_eq(t.err.message,
 		"interface name collision: \"eth0\" already exists in pod namespace (possibly "
 		"from CNI). Set another podIfName, and create the pod again.");
 	FAIL(check_name("alt0", UID));
-	ck_assert_int_eq(t.err.kind, ERR_CONFLICT);
+	ck_assert_int_eq(t.err.kind, ERR_NAME_TAKEN);
 	give_ok(NET1, NET1, false);
 	OK(check_name(NET1, UID));
 	FAIL(check_name(NET1, "another"));

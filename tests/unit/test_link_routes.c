@@ -301,7 +301,6 @@ END_TEST
 #define DEFAULT_ROUTE6 "::/0 net1 via fd00::1"
 #define PREFERRED6     DEFAULT_ROUTE6 " metric 1024 high"
 #define HALVES(link)   "; 0.0.0.0/1 " link "; 128.0.0.0/1 " link
-#define OLD_FORM       OF_ETH0 "; " DEFAULT_ROUTE " metric 1" HALVES("net1 via 10.0.0.1 metric 1")
 #define OF_NET2_6      "::/0 net2 via fd07::1 metric "
 #define OF_NET2        "0.0.0.0/0 net2 via 10.7.0.1"
 #define OF_POD         "0.0.0.0/0 net1 via 10.0.0.9 boot"
@@ -309,7 +308,7 @@ END_TEST
 #define COPY           " table 2110000000"
 #define COPY_OF_ETH0   "; 0.0.0.0/0 eth0 via 10.244.1.1 112 metric 1000000" COPY
 
-enum action { ADD, CONVERT, RESTORE };
+enum action { ADD, COMPLETE, RESTORE };
 
 static const struct preference_case {
 	const char *name, *before, *route, *after, *outranked, *dropped;
@@ -387,32 +386,26 @@ static const struct preference_case {
 		DEFAULT_ROUTE,
 		PREFERRED "; " OF_POD " metric 9; " DEMOTED,
 		.dropped = "0.0.0.0/0 net1 via 10.0.0.2"},
-	{.name = "the halves of netclaim 0.5",
-		OLD_FORM,
-		DEFAULT_ROUTE,
-		PREFERRED "; " DEMOTED,
-		.action = CONVERT},
-	{.name = "netclaim 0.6",
+	{.name = "only step 1 is done",
 		PREFERRED "; " OF_ETH0 COPY_OF_ETH0,
 		DEFAULT_ROUTE,
 		PREFERRED "; " DEMOTED COPY_OF_ETH0,
-		.action = CONVERT},
-	{.name = "netclaim 0.6 in IPv6",
-		DEFAULT_ROUTE6 " metric 2 high; " OF_NET2_6
-			       "3 high; ::/0 net1 via fe80::1 ra metric 512; " OF_ETH0_6 "1024",
+		.action = COMPLETE},
+	{.name = "the same in IPv6",
+		DEFAULT_ROUTE6 " metric 2 high; " OF_NET2_6 "3 high; " OF_ETH0_6 "1024",
 		DEFAULT_ROUTE6,
 		PREFERRED6 "; " OF_NET2_6 "1025 high; " DEMOTED6,
-		.action = CONVERT},
-	{.name = "a conversion does not put the pod's route to use",
+		.action = COMPLETE},
+	{.name = "completing does not put the pod's route to use",
 		DEFAULT_ROUTE6 " metric 2 high; " OF_POD_6 "1024",
 		DEFAULT_ROUTE6,
 		DEFAULT_ROUTE6 " metric 2 high; " OF_POD_6 "1024",
-		.action = CONVERT},
-	{.name = "no preferred route to convert",
+		.action = COMPLETE},
+	{.name = "no preferred route to complete",
 		OF_ETH0 "; " DEFAULT_ROUTE " metric 1",
 		DEFAULT_ROUTE,
 		OF_ETH0 "; " DEFAULT_ROUTE " metric 1",
-		.action = CONVERT},
+		.action = COMPLETE},
 	{.name = "the metrics return",
 		DEMOTED "; " OF_NET2 " metric 61001",
 		DEFAULT_ROUTE,
@@ -442,9 +435,7 @@ static int act(const struct preference_case *c)
 	if (c->action == ADD)
 		return preferred_route_add(
 			NULL, &route, &outranked, &(struct route_list){&dropped, 1}, &err);
-	if (preferred_route_join_halves(NULL, NET1, family, &err) < 0)
-		return -1;
-	return preferred_route_convert(NULL, family, &err);
+	return preferred_route_complete(NULL, family, &err);
 }
 
 START_TEST(preference)

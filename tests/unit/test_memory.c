@@ -104,11 +104,11 @@ static void make_message(json_t *make(unsigned i), struct buf *ret)
 
 static void read_message(const struct buf *message, struct device_list *ret)
 {
-	struct mp_cursor cursor = mp_cursor(message->data);
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err = ERR_INIT;
 
-	ck_assert_int_eq(mp_check(message->data, message->len, &err), 0);
-	ck_assert_int_eq(rec_unpack(&rec_device_list, &cursor, ret, &err), 0);
+	ck_assert_int_eq(mp_check(mp_open(&doc, message->data, message->len), &err), 0);
+	ck_assert_int_eq(rec_unpack(&rec_device_list, &doc.root, ret, &err), 0);
 	ck_assert_uint_eq(ret->devices.n, N_DEVICES);
 }
 

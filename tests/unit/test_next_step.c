@@ -238,46 +238,6 @@ START_TEST(test_whole)
 }
 END_TEST
 
-/* --- rows of version 1 -------------------------------------------------------------------- */
-
-static const struct old_row {
-	const char *sandbox_id, *problem;
-	bool is_unfinished, was_ready;
-	bool keeps_problem;
-	enum allocation_state state;
-} old_rows[] = {
-	{NULL, NULL, true, false, false, STATE_PREPARING},
-	{NULL, "it is being given back", true, false, false, STATE_RELEASING},
-	{NULL, "no answer to device.free", true, true, true, STATE_RELEASING},
-	{"dhcp.1", NULL, false, true, false, STATE_RELEASING},
-	{NULL, NULL, false, true, false, STATE_PREPARED},
-	{NULL, "the name is taken", false, true, true, STATE_PREPARED},
-	{"s1", "it is being attached", false, true, false, STATE_ATTACHING},
-	{"s1", "no route", false, true, true, STATE_ATTACHING},
-	{"s1", "its manager cannot restore it: no such function", false, true, true,
-		STATE_ATTACHED},
-	{"s1", NULL, false, true, false, STATE_ATTACHED},
-};
-
-START_TEST(test_old_row)
-{
-	const struct old_row *old = &old_rows[_i];
-	struct alloc_row row = {
-		.sandbox_id = xstrdup_opt(old->sandbox_id),
-		.problem = xstrdup_opt(old->problem),
-		.unfinished = {old->is_unfinished, old->is_unfinished},
-		.ready_ms = {1, old->was_ready},
-	};
-
-	alloc_row_migrate(&row);
-	ck_assert(row.state.set);
-	ck_assert_int_eq(row.state.v, old->state);
-	ck_assert_int_eq(row.unfinished.v, state_is_unfinished(old->state));
-	ck_assert_pstr_eq(row.problem, old->keeps_problem ? old->problem : NULL);
-	rec_fini(&rec_alloc_row, &row);
-}
-END_TEST
-
 /* --- the steps that bring a link to its description ---------------------------------------- */
 
 static const struct link_case {
@@ -299,7 +259,7 @@ static const struct link_case {
 	{LINK_DOWN, D(FILTER) | D(GUARD) | D(UP), {.lacks_filter = true, .lacks_guard = true}},
 
 	{LINK_UP, 0, {.has_sysctls = true, .has_bandwidth = true}},
-	{LINK_UP, D(GUARD) | D(PROBE), {.lacks_guard = true, .needs_probe = true}},
+	{LINK_UP, D(GUARD), {.lacks_guard = true}},
 
 	/* a running pod gets what has changed, and nothing else */
 	{LINK_IN_USE, 0, {.has_sysctls = true, .has_bandwidth = true, .has_rdma = true}},
@@ -327,7 +287,6 @@ int main(void)
 	tcase_add_loop_test(tcase, test_single, 0, ARRAY_SIZE(singles));
 	tcase_add_loop_test(tcase, test_pair, 0, ARRAY_SIZE(pairs));
 	tcase_add_loop_test(tcase, test_whole, 0, ARRAY_SIZE(wholes));
-	tcase_add_loop_test(tcase, test_old_row, 0, ARRAY_SIZE(old_rows));
 	tcase_add_loop_test(tcase, test_steps_of_link, 0, ARRAY_SIZE(link_cases));
 	suite_add_tcase(suite, tcase);
 	return unit_run(suite);

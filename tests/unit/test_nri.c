@@ -861,7 +861,7 @@ START_TEST(test_errors)
 {
 	static const int codes[ERR_KIND_MAX] = {
 		[ERR_NOT_FOUND] = 9,
-		[ERR_NO_METHOD] = 9,
+		[ERR_NAME_TAKEN] = 9,
 		[ERR_INVALID] = 9,
 		[ERR_CONFLICT] = 9,
 		[ERR_BUSY] = 14,

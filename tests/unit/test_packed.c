@@ -56,7 +56,6 @@ START_TEST(nothing_is_taken_everywhere)
 	ck_assert_ptr_null(packed_open(NULL));
 	ck_assert_ptr_null(packed_text(NULL, "a", "b"));
 	ck_assert_uint_eq(packed_size(NULL), 0);
-	ck_assert_uint_eq(packed_depth(NULL), 0);
 	ck_assert(packed_equal(NULL, NULL));
 	ck_assert(!packed_equal(NULL, empty));
 	ck_assert(!packed_equal(empty, NULL));
@@ -118,28 +117,6 @@ START_TEST(a_text_is_found_where_it_is)
 }
 END_TEST
 
-START_TEST(depth_is_that_of_the_deepest)
-{
-	static const struct {
-		const char *text;
-		unsigned depth;
-	} rows[] = {
-		{"{}", 1},
-		{"{'a': 1}", 1},
-		{"{'a': {}}", 2},
-		{"{'a': [], 'b': [[1], {'c': {}}], 'd': {}}", 4},
-		{"{'a': {'b': 1}, 'c': {'d': 1}, 'e': {'f': 1}}", 2},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		cleanup_free struct packed *packed = pack(rows[i].text);
-
-		ck_assert_msg(packed_depth(packed) == rows[i].depth, "%s: %u", rows[i].text,
-			packed_depth(packed));
-	}
-}
-END_TEST
-
 /* The heads and the texts: 1 map, 2 names and 2 values of 3 texts. */
 START_TEST(it_takes_few_bytes)
 {
@@ -158,7 +135,6 @@ int main(void)
 	tcase_add_test(tc, nothing_is_taken_everywhere);
 	tcase_add_loop_test(tc, equal_whatever_the_order, 0, ARRAY_SIZE(pairs));
 	tcase_add_test(tc, a_text_is_found_where_it_is);
-	tcase_add_test(tc, depth_is_that_of_the_deepest);
 	tcase_add_test(tc, it_takes_few_bytes);
 	suite_add_tcase(suite, tc);
 	return unit_run(suite);

@@ -1,34 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The list of an allocation's problems, and the columns of the record that follow from it. */
+/* The list of an allocation's problems. */
 #include <string.h>
 
 #include "common/wire/api_device.h"
 #include "statd/claims/failure.h"
 #include "tests/unit/unit.h"
 
-#define RATE  "the booked bandwidth is not enforced"
-#define LEASE NO_LEASE_TEXT "the server has refused it"
-
-/* As statd reads it after a restart. */
-static void reload(struct alloc_row *row)
-{
-	while (row->problems.n > 0)
-		rec_fini(&rec_problem, &row->problems.v[--row->problems.n]);
-	problems_load(row);
-}
-
-START_TEST(test_stored_note_of_a_success_is_no_problem)
-{
-	static const char *const notes[] = {"BPF programs of the host were detached: 7",
-		"its ipvlan mode is l3s, like that of the node's interface 'own'"};
-	struct alloc_row row = {.note = xstrdup(notes[_i])};
-
-	problems_load(&row);
-	ck_assert_uint_eq(row.problems.n, 0);
-	ck_assert_str_eq(row.note, notes[_i]);
-	rec_fini(&rec_alloc_row, &row);
-}
-END_TEST
+#define RATE "the booked bandwidth is not enforced"
 
 START_TEST(test_only_a_missing_address_explains_a_lost_router)
 {
@@ -38,39 +16,6 @@ START_TEST(test_only_a_missing_address_explains_a_lost_router)
 	ck_assert(problem_set(&row, PROBLEM_ROUTER_LOST, "the router has stopped answering"));
 	ck_assert_int_eq(
 		row_failure(&row, false)->kind.v, _i ? PROBLEM_ALTERED : PROBLEM_ROUTER_LOST);
-	rec_fini(&rec_alloc_row, &row);
-}
-END_TEST
-
-START_TEST(test_lease_and_note_keep_each_other)
-{
-	struct alloc_row row = {0};
-
-	ck_assert(problem_set(&row, PROBLEM_INCOMPLETE, RATE));
-	ck_assert(problem_set(&row, PROBLEM_NO_LEASE, LEASE));
-	ck_assert(!problem_set(&row, PROBLEM_NO_LEASE, LEASE));
-	ck_assert_str_eq(row.note, RATE "; " LEASE);
-	if (_i)
-		reload(&row);
-	ck_assert_pstr_eq(problem_text(&row, PROBLEM_NO_LEASE), LEASE);
-	ck_assert(problem_set(&row, PROBLEM_NO_LEASE, NULL));
-	ck_assert_str_eq(row.note, RATE);
-	ck_assert(!row.lease_lost.v);
-	rec_fini(&rec_alloc_row, &row);
-}
-END_TEST
-
-START_TEST(test_long_note_leaves_room_for_the_lease)
-{
-	char note[2 * ERR_MESSAGE_MAX] = {0};
-	struct alloc_row row = {0};
-
-	memset(note, 'x', sizeof(note) - 1);
-	(void)problem_set(&row, PROBLEM_INCOMPLETE, note);
-	(void)problem_set(&row, PROBLEM_NO_LEASE, LEASE);
-	ck_assert_uint_le(strlen(row.note), ERR_MESSAGE_MAX);
-	reload(&row);
-	ck_assert_pstr_eq(problem_text(&row, PROBLEM_NO_LEASE), LEASE);
 	rec_fini(&rec_alloc_row, &row);
 }
 END_TEST
@@ -88,9 +33,7 @@ START_TEST(test_gravest_comes_first)
 	all = problems_describe(&row, PROBLEM_LOST, PROBLEM_NO_LEASE);
 	ck_assert_str_eq(all, "gone; busy");
 	ck_assert_ptr_null(problems_describe(&row, PROBLEM_IMPAIRED, PROBLEM_NO_LEASE));
-	reload(&row);
-	ck_assert_uint_eq(row.problems.n, 3);
-	ck_assert_ptr_null(problem_find(&row, PROBLEM_LOST));
+	ck_assert_str_eq(row.problem, "busy");
 	rec_fini(&rec_alloc_row, &row);
 }
 END_TEST
@@ -121,9 +64,6 @@ int main(void)
 	Suite *suite = suite_create("problems");
 	TCase *tcase = tcase_create("problems");
 
-	tcase_add_loop_test(tcase, test_lease_and_note_keep_each_other, 0, 2);
-	tcase_add_test(tcase, test_long_note_leaves_room_for_the_lease);
-	tcase_add_loop_test(tcase, test_stored_note_of_a_success_is_no_problem, 0, 2);
 	tcase_add_loop_test(tcase, test_only_a_missing_address_explains_a_lost_router, 0, 2);
 	tcase_add_test(tcase, test_gravest_comes_first);
 	tcase_add_test(tcase, test_message_has_cause_then_cure_then_place);

@@ -588,7 +588,7 @@ START_TEST(faults_of_a_device)
 	faults_annotate(&tables, NULL);
 	report(MANAGER_DUMMY, text);
 	ck_assert_uint_eq(commits, 0);
-	allocate("{'DeviceName': 'y', 'Manager': 'dummy', 'NotClean': 'device y: it is stuck'}");
+	allocate("{'DeviceName': 'y', 'Manager': 'dummy', 'Problems': [{'kind': 'not-clean', 'message': 'device y: it is stuck', 'since': 1}]}");
 	faults_annotate_device(&tables, NULL, "y");
 	assert_faults("y", "not-clean: device y: it is stuck");
 	report(MANAGER_DUMMY, "[{'name': 'x', 'state': {}}, {'name': 'y', 'state': {}}]");

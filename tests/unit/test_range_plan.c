@@ -115,7 +115,7 @@ static void add_planned_node(struct range_plan *ranges, struct plan_report *repo
 	const struct node_config *config, int number, const char *pods)
 {
 	json_auto_t *answer = take_json(xasprintf(
-		"{'node':{'isComplete':true,'pods':[%s],'pools':[{'name':'lan','isNetwork':true,'isPlanned':true,'verdict':{'result':'good'},'parents':[{'name':'eth0','isUplink':true,'addresses':['10.8.0.%d/24']}]}]}}",
+		"{'node':{'pods':[%s],'pools':[{'name':'lan','isNetwork':true,'isPlanned':true,'verdict':{'result':'good'},'parents':[{'name':'eth0','isUplink':true,'addresses':['10.8.0.%d/24']}]}]}}",
 		pods ? pods : "", number + 2));
 	struct node_plan plan = {0};
 	const struct planned_node node = {

@@ -87,19 +87,13 @@ static int decode(const char *json, enum rec_mode mode, struct outer *ret, struc
 static int unpack(const json_t *tree, struct outer *ret, struct err *err)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	struct mp_scan scan = {0};
-	struct mp_cursor cursor;
+	cleanup_mp_doc struct mp_doc doc = {0};
 
 	mp_encode(tree, &bytes);
-	if (mp_scan(&scan, bytes.data, bytes.len, 1 << 20, err) != 1 ||
-		mp_check(bytes.data, bytes.len, err) < 0)
+	if (mp_read(&doc, bytes.data, bytes.len, 1 << 20, err) < 0)
 		return 0;
 	*ret = (struct outer){0};
-	cursor = mp_cursor(bytes.data);
-	if (rec_unpack(&rec_outer, &cursor, ret, err) < 0)
-		return -1;
-	ck_assert_ptr_eq(cursor.at, bytes.data + bytes.len);
-	return 1;
+	return rec_unpack(&rec_outer, &doc.root, ret, err) < 0 ? -1 : 1;
 }
 
 static const char *const round_trips[] = {

@@ -205,7 +205,6 @@ static char inspect(struct alloc_row *row, const char *findings, enum routers_ca
 	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
 	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
 	(void)problem_set(row, verdict.kind, verdict.message);
-	routers_store_problem(row);
 	(void)routers_make_known(row, &found, known);
 	if (!verdict.is_pending)
 		routers_end_change(row);
@@ -253,8 +252,6 @@ START_TEST(test_story)
 			scene.do_others_hear |= str_equal(*step, OTHERS_HEAR);
 		} else {
 			known_routers_fini(&known);
-			(void)problem_set(&row, PROBLEM_ROUTER_LOST, NULL);
-			problems_load(&row);
 		}
 	}
 	ck_assert_msg(str_equal(verdicts, story->verdicts), "%s: %s", story->name, verdicts);

@@ -290,9 +290,10 @@ END_TEST
 static json_t *open_attributes(const struct vf_state *state, const struct pci_vf *vf)
 {
 	cleanup_free struct packed *packed = vf_attributes(state, vf, 9000);
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err;
 
-	ck_assert_msg(mp_check(packed->bytes, packed->len, &err) == 0, "%s", err.message); /* no name is there twice */
+	ck_assert_msg(mp_check(packed_unpack(&doc, packed), &err) == 0, "%s", err.message); /* no name is there twice */
 	return packed_open(packed);
 }
 
@@ -343,12 +344,13 @@ START_TEST(state_omits_a_name_that_is_not_utf8)
 	struct pci_vf vf = seen;
 	struct vf_state state;
 	struct device device;
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct err err;
 
 	(void)snprintf(vf.pf_name, sizeof(vf.pf_name), "eth\xe9");
 	vf_state_of(&vf, &state);
 	vf_make_device(&state, &vf, 0, &device);
-	ck_assert_msg(mp_check(device.state->bytes, device.state->len, &err) == 0, "%s", err.message);
+	ck_assert_msg(mp_check(packed_unpack(&doc, device.state), &err) == 0, "%s", err.message);
 	rec_fini(&rec_device, &device);
 	rec_fini(&rec_vf_state, &state);
 }

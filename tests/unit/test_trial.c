@@ -63,7 +63,6 @@ static const struct {
 		.takes_last_device = true,
 		.skipped = "fixed address"},
 	{.pool = POOL(2, "'limits': [{'namespaces': ['other']}]"), .skipped = "with -n"},
-	{.pool = "{'name': 'lan'}", .skipped = "older than 0.6.0"},
 	{.pool = "{'name': 'lan', 'settings': {}, 'whyUnavailable': 'no parent'}",
 		.skipped = "no parent",
 		.is_unavailable = true},

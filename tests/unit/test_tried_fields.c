@@ -98,28 +98,6 @@ START_TEST(field_of_the_spec)
 }
 END_TEST
 
-START_TEST(nothing_is_good_between_releases)
-{
-	json_auto_t *old =
-		tree_of("{'networks': {'a': {'result': 'good'}}, 'pods': {'a': ['ns/web']}}");
-	json_auto_t *answer = NULL;
-	struct node_plan plan = {0};
-	struct err err;
-
-	ck_assert_int_eq(node_plan_decode(old, &plan, &err), 0);
-	ck_assert_int_eq(planned_result(plan.pools.v[0].verdict), CHECK_NOT_MADE);
-	ck_assert_int_eq(planned_result(plan.pods.v[0].verdict), CHECK_NOT_MADE);
-	plan.pools.v[0].verdict->result.v = CHECK_GOOD;
-	plan.pods.v[0].verdict->result.v = CHECK_BAD;
-	answer = node_plan_encode(&plan);
-	ck_assert_str_eq(
-		json_string_value(json_object_get(
-			json_object_get(json_object_get(answer, "networks"), "a"), "result")),
-		"not-checked");
-	node_plan_fini(&plan);
-}
-END_TEST
-
 int main(void)
 {
 	Suite *suite = suite_create("tried fields");
@@ -127,7 +105,6 @@ int main(void)
 
 	tcase_add_loop_test(cases, field_of_a_pool, 0, ARRAY_SIZE(pool_cases));
 	tcase_add_loop_test(cases, field_of_the_spec, 0, ARRAY_SIZE(spec_cases));
-	tcase_add_test(cases, nothing_is_good_between_releases);
 	suite_add_tcase(suite, cases);
 	return unit_run(suite);
 }

@@ -81,8 +81,6 @@ def test_device_outlasts_restarts_and_goes_with_the_pod(node, wire):
     use.attach()
     ifindex = check_device(node, wire, use, NIC)
     assert use.pod.sysctl(f"ipv4/conf/{NIC}/arp_filter") == "1"
-    record = node.state_dir / "claims" / f"{use.claim.uid}.json"
-    assert json.loads(record.read_text().splitlines()[-1])["version"] == 4
     node.restart(*DAEMONS)
     node.wait_serving()
     use.attach()

@@ -12,6 +12,7 @@ import pytest
 
 import bpf
 import mprpc
+import netclaim as nc
 import netdev_queues
 import sriovlib
 from netdevsim import Wire
@@ -183,7 +184,7 @@ def test_header_split_is_set_and_restored(netdevsim):
     use = with_netkit(node, ZERO_COPY)
     use.prepare()
     use.attach()
-    assert "Note" not in node.rows()[0]
+    assert not nc.note(node.rows()[0])
     node.offer(enabled=False)
     node.restart("dmgr-rxqueue")
     node.wait_serving()

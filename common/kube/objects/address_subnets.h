@@ -6,7 +6,7 @@
  * may show neither all subnets of the network nor their gateways. The field has the form of ranges:
  * first each range that names another gateway than its subnet has, then each subnet with its gateway.
  *
- * Release 0.5.0 refuses the field, so it is written only if the node's ranges say less.
+ * It is written only if the node's ranges say less, which keeps most NodeConfigs small.
  */
 
 #include <jansson.h>

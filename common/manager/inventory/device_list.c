@@ -15,15 +15,11 @@
 /* The same gates and the same table as at the other end. */
 static int check_packed(const struct buf *bytes, struct err *err)
 {
-	struct mp_scan scan = {0};
+	cleanup_mp_doc struct mp_doc doc = {0};
 	struct device again = {0};
-	struct mp_cursor c = mp_cursor(bytes->data);
-	const int rc = mp_scan(&scan, bytes->data, bytes->len, MAX_BYTES, err);
 
-	if (rc == 0)
-		return err_set(err, ERR_INTERNAL, "its record has no end");
-	if (rc < 0 || mp_check(bytes->data, bytes->len, err) < 0 ||
-		rec_unpack(&rec_device, &c, &again, err) < 0)
+	if (mp_read(&doc, bytes->data, bytes->len, MAX_BYTES, err) < 0 ||
+		rec_unpack(&rec_device, &doc.root, &again, err) < 0)
 		return -1;
 	rec_fini(&rec_device, &again);
 	return 0;
@@ -182,8 +178,6 @@ static void fit_notes(struct strlist *notes)
 void device_list_fit_notes(struct device_list *list)
 {
 	fit_notes(&list->notes);
-	lacks_add_messages(&list->lacks, &list->lack_messages);
-	bound_notes(&list->lack_messages);
 	while (list->lacks.n > DEVICE_LIST_MAX_NOTES)
 		rec_fini(&rec_lack, &list->lacks.v[--list->lacks.n]);
 }

@@ -97,8 +97,8 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 				strlist_add(taken, name);
 				continue;
 			}
-			return err_set(err, ERR_CONFLICT,
-				NAME_COLLISION ": \"%s\" already exists in pod namespace (possibly from CNI). %s", name,
+			return err_set(err, ERR_NAME_TAKEN,
+				"interface name collision: \"%s\" already exists in pod namespace (possibly from CNI). %s", name,
 				strstr(name, "net") ? "Delete the pod. If a new pod fails too, set another podIfName, or multusAnnotation.besideMultus in the chart if Multus and netclaim both serve its annotation."
 						    : "Set another podIfName, and create the pod again.");
 		}
@@ -116,7 +116,7 @@ bool link_name_is_taken(struct nl *pod, const char *name, struct err *err)
 
 	if (err->sys != EEXIST || nl_link_get(pod, name, &other, &none) < 0)
 		return false;
-	(void)err_set(err, ERR_CONFLICT, NAME_COLLISION ": the pod has given the name \"%s\" to another interface. Create the pod again.", name);
+	(void)err_set(err, ERR_NAME_TAKEN, "interface name collision: the pod has given the name \"%s\" to another interface. Create the pod again.", name);
 	return true;
 }
 

@@ -333,25 +333,14 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 	return 0;
 }
 
-/* The default routes of netclaim's tables are converted last, so they show whether a pod is still as netclaim 0.5 or
- * earlier has set it up. A pod without these tables may be older. */
-static int convert_links(const struct pod_routing *pod, const struct pod_links *links,
-	const struct route_list *present, struct err *err)
+static int keep_preference(
+	const struct pod_routing *pod, const struct pod_links *links, struct err *err)
 {
-	const int family = pod->v6 ? AF_INET6 : AF_INET;
-	bool is_old = true, has_preferred = false;
-
-	LIST_FOR_EACH (const struct link_route, route, present)
-		is_old &= route->metric < OWN_TABLE_METRIC ||
-			  !ip_prefix_is_default(&route->destination);
-	LIST_FOR_EACH (const struct claimed_link, link, links) {
-		if (is_old && link_routes_convert(pod->nl, link->info->ifindex, family,
-				      link->config, err) < 0)
-			return -1;
-		has_preferred |= config_interface(link->config)->default_route.v ==
-				 DEFAULT_ROUTE_PREFERRED;
-	}
-	return has_preferred ? preferred_route_convert(pod->nl, family, err) : 0;
+	LIST_FOR_EACH (const struct claimed_link, link, links)
+		if (config_interface(link->config)->default_route.v == DEFAULT_ROUTE_PREFERRED)
+			return preferred_route_complete(
+				pod->nl, pod->v6 ? AF_INET6 : AF_INET, err);
+	return 0;
 }
 
 /* Fills pod->routes and *present, and finds the router of each link. */
@@ -382,7 +371,7 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 	int rc = 0;
 
 	if (read_family(c, pod, links, &present, err) < 0 ||
-		(!lacks && convert_links(pod, links, &present, err) < 0))
+		(!lacks && keep_preference(pod, links, err) < 0))
 		return -1;
 	for (size_t i = 0; rc == 0 && i < links->n; i++)
 		rc = cluster_plan_add(c, pod, &links->v[i], &plan, err);

@@ -226,11 +226,8 @@ static bool is_successor(const struct routing *r, const struct route_option *opt
 {
 	const enum default_route mode = config_interface(r->config)->default_route.v;
 	const bool is_preferred = mode == DEFAULT_ROUTE_PREFERRED;
-	const bool is_half = is_preferred && old->destination.length == 1 &&
-			     old->destination.bits == route->destination.bits &&
-			     ip_prefix_is_default(&route->destination);
 
-	if ((!is_half && !ip_prefix_equal(&old->destination, &route->destination)) ||
+	if (!ip_prefix_equal(&old->destination, &route->destination) ||
 		needs_withheld_lease(r->config, route))
 		return false;
 	if (option->table.v && route->table != RT_TABLE_MAIN)
@@ -240,8 +237,7 @@ static bool is_successor(const struct routing *r, const struct route_option *opt
 	if (!ip_prefix_is_default(&route->destination) || is_preferred)
 		return true;
 	/* a route that stayed preferred would take the traffic of the cluster */
-	return old->destination.length == 0 && !route_is_preferred(old) &&
-	       mode != DEFAULT_ROUTE_NONE;
+	return !route_is_preferred(old) && mode != DEFAULT_ROUTE_NONE;
 }
 
 /* Asks whether the route is valid, by adding it where the old one still is. That changes nothing: the kernel checks a
@@ -457,7 +453,7 @@ static bool is_dropped(const void *dropping, const struct link_route *route)
 {
 	const struct routing *r = &((const struct dropping *)dropping)->routing;
 	const struct link_change *change = ((const struct dropping *)dropping)->change;
-	const bool is_default = route->destination.length <= 1; /* or one of its halves */
+	const bool is_default = route->destination.length == 0;
 	const bool inherits = config_interface(r->config)->addressing.v == ADDRESSING_INHERIT;
 	struct link_route dropped;
 
@@ -471,11 +467,7 @@ static bool is_dropped(const void *dropping, const struct link_route *route)
 	LIST_FOR_EACH (const struct route_option, option, &change->routes) {
 		route_of(r, option, &dropped);
 		if (ip_prefix_equal(&dropped.gateway, &route->gateway) &&
-			(ip_prefix_equal(&dropped.destination, &route->destination) ||
-				(is_default &&
-					ip_prefix_has(
-						&dropped.destination, &route->destination) &&
-					ip_prefix_is_default(&dropped.destination))))
+			ip_prefix_equal(&dropped.destination, &route->destination))
 			return true;
 	}
 	return false;
@@ -566,31 +558,4 @@ void link_routes_describe(int ifindex, const struct device_config *config,
 		(void)fill_table(&r, &never);
 	if (config_routes_by_source(config))
 		(void)fill_own_table(r, addresses, &never);
-}
-
-static bool has_low_default(const void *ctx UNUSED, const struct link_route *route)
-{
-	return ip_prefix_is_default(&route->destination) && route->metric < OWN_TABLE_METRIC;
-}
-
-int link_routes_convert(struct nl *pod, int ifindex, int family,
-	const struct device_config *config, struct err *err)
-{
-	const struct route_filter filter = {
-		family, ifindex, SOURCE_TABLES + (uint32_t)ifindex, .match = has_low_default};
-	cleanup_route_list struct route_list routes = {0};
-
-	if (config_routes_by_source(config) && nl_route_find(pod, &filter, &routes, err) < 0)
-		return -1;
-	LIST_FOR_EACH (const struct link_route, old, &routes) {
-		struct link_route route = *old;
-
-		route.metric = metric_in_own_table(old->metric);
-		if ((nl_route_add(pod, &route, err) < 0 && err->kind != ERR_CONFLICT) ||
-			nl_route_del(pod, old, err) < 0)
-			return -1;
-	}
-	if (config_interface(config)->default_route.v != DEFAULT_ROUTE_PREFERRED)
-		return 0;
-	return preferred_route_join_halves(pod, ifindex, family, err);
 }

@@ -24,10 +24,6 @@ void link_routes_describe(int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct address_list *addresses,
 	struct route_list *to);
 
-/* Gives the default routes that netclaim 0.5 or earlier has added the form that they get today. No packet is lost. */
-int link_routes_convert(struct nl *pod, int ifindex, int family,
-	const struct device_config *config, struct err *err);
-
 /* Removes the link's routes that the change drops, or that link_routes_add() must add in another way.
  * Adds them to the list, so that a route which replaces one gets its place among those of other links.
  * A route stays as long as the route that is to replace it is refused. */

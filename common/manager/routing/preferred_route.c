@@ -6,7 +6,7 @@
  *
  * The steps lose no packet, and each can follow a kill:
  *
- * 1. The route is added in front of eth0's, as netclaim 0.6 has left it. In IPv4 it gets the same metric and is put first.
+ * 1. The route is added in front of eth0's. In IPv4 it gets the same metric and is put first.
  *    Of such routes the kernel takes the next one as soon as the neighbor entry of a gateway is stale, but only if both have
  *    the same scope (fib_select_default(), net/ipv4/fib_semantics.c). So it has the scope "site". In IPv6 routes with the
  *    same metric share the traffic, so it gets FRONT_METRIC, and is known by its high router preference.
@@ -38,7 +38,7 @@ enum role {
 	ROLE_FALLBACK, /* another route that netclaim has added */
 	ROLE_DEMOTED,
 	ROLE_OF_POD,
-	ROLE_OTHER, /* a route such as ::/1, or one advertised on a claimed link */
+	ROLE_OTHER, /* advertised on a claimed link */
 };
 
 struct ranked_route {
@@ -46,7 +46,7 @@ struct ranked_route {
 	enum role role;
 };
 
-/* The default routes of one family in one table, in the kernel's order, and their halves. */
+/* The default routes of one family in one table, in the kernel's order. */
 LIST_TYPE(defaults, struct ranked_route);
 #define cleanup_defaults __attribute__((cleanup(defaults_fini)))
 
@@ -70,11 +70,6 @@ bool route_is_preferred(const struct link_route *route)
 	       (route->scope == RT_SCOPE_LINK && route->proto == LINK_PROTO);
 }
 
-static bool is_default_or_half(const void *ctx UNUSED, const struct link_route *route)
-{
-	return route->destination.length <= 1;
-}
-
 static bool is_default_route(const void *ctx UNUSED, const struct link_route *route)
 {
 	return route->destination.length == 0;
@@ -89,8 +84,7 @@ static bool has_same_hop(const struct link_route *a, const struct link_route *b)
 static bool has_twin(const struct defaults *d, const struct link_route *route, uint32_t metric)
 {
 	LIST_FOR_EACH (const struct ranked_route, other, d)
-		if (other->route.destination.length == 0 && other->route.metric == metric &&
-			has_same_hop(&other->route, route))
+		if (other->route.metric == metric && has_same_hop(&other->route, route))
 			return true;
 	return false;
 }
@@ -137,8 +131,6 @@ static enum role role_of_foreign(
 static enum role role_of(struct nl *pod, const struct link_route *route,
 	const struct route_list *copies, const struct defaults *in_front)
 {
-	if (route->destination.length > 0)
-		return ROLE_OTHER;
 	if (is_demoted(route->metric) && route->proto != RTPROT_RA)
 		return ROLE_DEMOTED;
 	/* in IPv4 all routes without a gateway have the form of a preferred one */
@@ -168,8 +160,7 @@ static void find_lookalikes(struct defaults *d)
 static int read_defaults(
 	struct nl *pod, int family, uint32_t table, struct defaults *d, struct err *err)
 {
-	const struct route_filter filter = {
-		family, .table = table, .match = is_default_or_half};
+	const struct route_filter filter = {family, .table = table, .match = is_default_route};
 	cleanup_route_list struct route_list routes = {0}, copies = {0};
 
 	defaults_fini(d);
@@ -187,14 +178,12 @@ static int read_defaults(
 
 /* --- step 1 ------------------------------------------------------------------------------- */
 
-/* Deletes the halves of the route, and its copies with another metric. */
+/* Deletes the route's copies with another metric. */
 static int delete_earlier_form(struct nl *pod, const struct defaults *d,
 	const struct link_route *kept, struct err *err)
 {
 	LIST_FOR_EACH (const struct ranked_route, entry, d)
-		if (has_same_hop(&entry->route, kept) &&
-			(entry->route.destination.length > 0 ||
-				entry->route.metric != kept->metric) &&
+		if (has_same_hop(&entry->route, kept) && entry->route.metric != kept->metric &&
 			nl_route_del(pod, &entry->route, err) < 0)
 			return -1;
 	return 0;
@@ -266,29 +255,6 @@ static int add_in_front(
 	return -1;
 }
 
-static bool has_half(const struct route_list *routes, const struct link_route *whole)
-{
-	LIST_FOR_EACH (const struct link_route, route, routes)
-		if (route->destination.length > 0 && has_same_hop(route, whole))
-			return true;
-	return false;
-}
-
-int preferred_route_join_halves(struct nl *pod, int ifindex, int family, struct err *err)
-{
-	const struct route_filter filter = {
-		family, ifindex, RT_TABLE_MAIN, .match = is_default_or_half};
-	cleanup_route_list struct route_list routes = {0};
-
-	if (nl_route_find(pod, &filter, &routes, err) < 0)
-		return -1;
-	LIST_FOR_EACH (const struct link_route, route, &routes)
-		if (route->destination.length == 0 && has_half(&routes, route) &&
-			add_in_front(pod, route, UINT32_MAX, err) < 0)
-			return -1;
-	return 0;
-}
-
 /* --- steps 2 and 3, and their reverse ----------------------------------------------------- */
 
 /* Gives a route another metric, unless a different route has that one. */
@@ -332,20 +298,6 @@ static bool is_at_front(const struct ranked_route *entry)
 	       entry->route.metric < FRONT_METRIC + MAX_PLACES;
 }
 
-/* Earlier releases have given the link's advertised routes a metric below the ordinary one. The next advertisement
- * brings them back. */
-static int delete_advertised(
-	struct nl *pod, const struct defaults *d, int ifindex, struct err *err)
-{
-	LIST_FOR_EACH (const struct ranked_route, entry, d)
-		if (entry->route.proto == RTPROT_RA && entry->route.ifindex == ifindex &&
-			entry->route.destination.length == 0 &&
-			entry->route.metric < IPV6_METRIC &&
-			nl_route_del(pod, &entry->route, err) < 0)
-			return -1;
-	return 0;
-}
-
 /* The routes stay at the front if another route would get ahead of them. */
 static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err *err)
 {
@@ -360,9 +312,7 @@ static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err
 				(entry->role == ROLE_PREFERRED ? IPV6_METRIC : end))
 			return 0;
 	for (size_t i = d->n; i-- > 0;)
-		if (is_at_front(&d->v[i]) &&
-			(delete_advertised(pod, d, d->v[i].route.ifindex, err) < 0 ||
-				move_route(pod, d, &d->v[i].route, --end, err) < 0))
+		if (is_at_front(&d->v[i]) && move_route(pod, d, &d->v[i].route, --end, err) < 0)
 			return -1;
 	return 0;
 }
@@ -379,7 +329,7 @@ static int take_ordinary_place(struct nl *pod, int family, uint32_t table, struc
 	return family == AF_INET6 ? move_to_ordinary(pod, &d, err) : 0;
 }
 
-int preferred_route_convert(struct nl *pod, int family, struct err *err)
+int preferred_route_complete(struct nl *pod, int family, struct err *err)
 {
 	cleanup_route_list struct route_list copies = {0}, of_eth0 = {0};
 	struct route_filter filter = {

@@ -16,9 +16,7 @@ bool route_is_preferred(const struct link_route *route);
  * earlier links that are preferred, unless outranked has their names. It keeps the place of a default route in `dropped`. */
 int preferred_route_add(struct nl *pod, const struct link_route *route,
 	const struct strlist *outranked, const struct route_list *dropped, struct err *err);
-/* Turns the two halves that netclaim 0.5 and earlier have given a link into one route in front of eth0's. */
-int preferred_route_join_halves(struct nl *pod, int ifindex, int family, struct err *err);
-/* Gives the main table's default routes their metrics, if netclaim 0.6 or earlier has added the preferred one. */
-int preferred_route_convert(struct nl *pod, int family, struct err *err);
+/* Demotes the routes of eth0 again if the cluster's plugin has renewed them, or a kill has interrupted that. */
+int preferred_route_complete(struct nl *pod, int family, struct err *err);
 /* Gives the demoted routes their metrics back, unless a preferred route or one of the pod is in front of them. */
 int preferred_route_restore(struct nl *pod, int family, struct err *err);

@@ -56,7 +56,6 @@ def test_each_converted_network_has_the_whole_range(node, machines):
         assert all(reaches(machine, ADDRESS) for machine in machines.values())
         node.restart("statd")
         assert "both have" not in node.notes()
-        assert {record["version"] for record in node.records().values()} == {5}
 
 
 @pytest.mark.in_vm

@@ -165,7 +165,15 @@ def test_functions_keep_their_mac_addresses_by_default(node, devices, parameters
     assert [row["Config"]["bond"].get("failOverMac") for row in node.rows()] == [fail_over_mac] * 2
 
 
+def start_netnsd(node):
+    """For the namespace in which an address is probed."""
+    node.start_netnsd()
+    node.wait_peer("netnsd", "connected")
+
+
+@pytest.mark.needs_root
 def test_a_bond_has_one_address_which_all_members_show(node):
+    start_netnsd(node)
     claim = claim_of(node, FUNCTIONS, bond() | {"interface": {"addressPool": "lan"}})
     devices = node.hook.call("claim.prepare", claim.ref)["devices"]
     assert [(d["ifName"], d["ips"]) for d in devices] == [("bond0", ["10.8.0.1/24"])] * 2
@@ -180,13 +188,15 @@ def with_limit_of_b0(**limit):
 @pytest.mark.parametrize(
     "node, reason",
     [
-        (with_limit_of_b0(subnets=["10.9.0.0/24"]), "10.8.0.7/24 is not allowed"),
+        (with_limit_of_b0(subnets=["10.9.0.0/24"]), "10.7.0.7/24 is not allowed"),
         (with_limit_of_b0(final=["bond"]), r"bond.* by limits\[0\].final of pool a"),
     ],
     indirect=["node"],
 )
+@pytest.mark.needs_root
 def test_the_limits_of_any_member_apply_to_the_bond(node, reason):
-    parameters = bond() | {"ipv4Addr": "10.8.0.7/24"}
+    start_netnsd(node)
+    parameters = bond() | {"ipv4Addr": "10.7.0.7/24"}
     with pytest.raises(mprpc.Error, match=reason):
         node.hook.call("claim.prepare", claim_of(node, FUNCTIONS, parameters).ref)
     assert node.rows() == []
@@ -221,18 +231,6 @@ def test_no_pod_starts_with_a_part_of_its_bond(node):
         node.hook.call("claim.unprepare", claim.ref)
     with pytest.raises(mprpc.Error, match="bond bond0 of claim default/c lacks a member"):
         attach(node)
-
-
-@pytest.mark.needs_root
-def test_a_manager_that_ignores_the_bond_is_noticed(node):
-    """By its hello, before a device has moved."""
-    node.manager.close()
-    node.wait_peer("dmgr-sriov", "missing")
-    node.manager = nc.MockManager(node, "sr-iov", node.manager.devices, can=())
-    node.hook.call("claim.prepare", claim_of(node, FUNCTIONS, bond()).ref)
-    with pytest.raises(mprpc.Error, match="the manager of device a0 knows no bonds"):
-        attach(node)
-    assert node.manager.asked("device.attach") == []
 
 
 # --- the standby member

@@ -189,10 +189,7 @@ def test_attach_and_detach(at, netns):
     assert at.attached() == [("dummy0", "sandbox-1", "net1")]
     namespace = ("file", os.stat(netns.path).st_ino)
     rtnetlink = ("socket", socket.AF_NETLINK, NETLINK_ROUTE)
-    assert at.dummy.descriptors == [("device.check", rtnetlink), ("device.attach", namespace),
-                                    ("device.attach", rtnetlink)]
-    check, = at.dummy.asked("device.check")
-    assert check == {"names": ["net1"], "claimUIDs": [c.uid]}
+    assert at.dummy.descriptors[:2] == [("device.attach", namespace), ("device.attach", rtnetlink)]
     attach, = at.dummy.asked("device.attach")
     assert attach["ifName"] == "net1" and attach["allocation"]["claimUID"] == c.uid
     at.detach()
@@ -403,11 +400,12 @@ def test_what_was_there_before_is_not_taken_back(at, netns):
 
 def test_collision_moves_nothing(at, netns):
     at.prepare("c1", [result("dummy0")], config=[opaque({"podIfName": "eth0"})])
-    at.dummy.failures["device.check", None] = mprpc.Error("conflict", 'interface name collision: "eth0" already '
+    at.prepare("c2", [result("dummy1")])  # the attach of a lone device checks its name itself
+    at.dummy.failures["device.check", None] = mprpc.Error("name_taken", 'interface name collision: "eth0" already '
                                                           "exists in pod namespace (possibly from CNI)")
     with pytest.raises(mprpc.Error) as error:
         at.attach(netns)
-    assert error.value.code == "conflict" and error.value.message.startswith("interface name collision")
+    assert error.value.code == "name_taken" and error.value.message.startswith("interface name collision")
     assert at.dummy.asked("device.attach") == [] and at.attached() == [] and at.namespaces_held() == []
 
 

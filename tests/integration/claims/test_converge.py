@@ -213,7 +213,7 @@ def test_slow_frees_fail_no_other_pod(at, netns, background):
     for call in calls:
         call.result()
     methods = [method for method, _ in at.sriov.calls]
-    assert methods[:3] == ["device.free", "device.check", "device.attach"]
+    assert methods[:2] == ["device.free", "device.attach"]
 
 
 def test_running_pods_do_not_keep_a_new_one_waiting(at, world, background):

@@ -34,6 +34,7 @@ class LinkManager(nc.MockManager):
     def __init__(self, netclaim):
         self.works = threading.Event()
         self.works.set()
+        self.is_asked = threading.Event()
         super().__init__(netclaim, "dummy", [nc.dedicated("dummy0")])
         self.peer.in_turn = {"device.attach", "device.detach"}
 
@@ -43,6 +44,7 @@ class LinkManager(nc.MockManager):
 
         def handle(peer, params, fds):
             if move:
+                self.is_asked.set()
                 self.works.wait(60 * STRETCH)
             if move and (name, "dummy0") not in self.failures:
                 move(f"--net=/proc/{os.getpid()}/fd/{fds[0]}", params["ifName"])
@@ -83,7 +85,7 @@ class Node(nc.Netclaim):
                         pod_uid=str(uuid.uuid4()))
         peer = mprpc.connect(self.runtime_dir / "front.sock")
         try:
-            peer.call("front.hello", {"role": "draplugind", "version": "0"})
+            peer.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
             peer.call("claim.prepare", claim.ref)
         finally:
             peer.close()
@@ -274,7 +276,7 @@ def test_sandbox_that_was_started_while_we_were_away(node):
     node.manager.works.clear()
     node.hookd = node.start_nrihookd("--nri-socket", node.lab.nri_socket, via=node.lab.via)
     node.wait_registered()
-    wait_for(lambda: node.manager.asked("device.check"), what="the late attach")
+    wait_for(node.manager.is_asked.is_set, what="the late attach")
     claimed.refused()
     node.manager.works.set()
     claimed.comes_up()

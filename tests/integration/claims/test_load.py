@@ -293,7 +293,7 @@ def test_sandboxes_by_the_hook(busy, rundir, namespaces):
     plugin.synchronize()
     before = busy.descriptors()
     kubelet = mprpc.connect(busy.netclaim.runtime_dir / "front.sock")
-    kubelet.call("front.hello", {"role": "draplugind", "version": "0"})
+    kubelet.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     claims = busy.claims()
     in_parallel(CLAIMS, lambda n: kubelet.call("claim.prepare", claims[n].ref, timeout=40))
     sandboxes = [pod(f"{n:x}x", namespaces[n].path, claim.object["status"]["reservedFor"][0]["uid"])

@@ -53,7 +53,7 @@ class Node(nc.Netclaim):
     def prepare(self, sandboxes, first=0):
         """One device for each, from this one on. Returns the claims."""
         front = mprpc.connect(self.runtime_dir / "front.sock")
-        front.call("front.hello", {"role": "draplugind", "version": "0"})
+        front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
         claims = [
             nc.Claim(self, device, [nc.result(device)], pod_uid=sandbox["uid"])
             for device, sandbox in zip(self.devices[first:], sandboxes[first:], strict=True)

@@ -34,7 +34,7 @@ def test_attach_outlives_the_deadline_of_the_runtime(node, count, seconds):
     uid = str(uuid.uuid4())
     claim = nc.Claim(node, "c1", [nc.result(name, name) for name in names], pod_uid=uid)
     front = mprpc.connect(node.runtime_dir / "front.sock")
-    front.call("front.hello", {"role": "draplugind", "version": "0"})
+    front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     front.call("claim.prepare", claim.ref)
     front.close()
     kubelet = Kubelet(node, "slow", uid)

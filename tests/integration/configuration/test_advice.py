@@ -140,9 +140,9 @@ def test_note_while_no_device_is_in_a_pool(procs, rundir, pools):
     node.start_statd()
     manager = nc.MockManager(node, "dummy", [nc.dedicated("dummy0")])
     netnsd = mprpc.connect(node.runtime_dir / "manager.sock")
-    netnsd.call("manager.hello", {"type": "netns", "version": "0"})
+    netnsd.call("manager.hello", {"type": "netns", "version": mprpc.VERSION})
     draplugind = mprpc.connect(node.runtime_dir / "front.sock")
-    draplugind.call("front.hello", {"role": "draplugind", "version": "0"})
+    draplugind.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     draplugind.notify("front.state", {"state": "registered"})
     wait_for(lambda: node.status()["state"] == "serving", what="a node that serves")
     [note] = node.status()["notes"]

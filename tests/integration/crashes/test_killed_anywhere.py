@@ -170,7 +170,7 @@ class Life:
     def check(self, claims, attached):
         rows = self.rows()
         assert {r["DeviceName"] for r in rows} == set(self.kernel.owner)
-        assert not [r for r in rows if r.get("Unfinished")]
+        assert not [r for r in rows if nc.is_unfinished(r)]
         records = self.netclaim.records()
         assert set(records) == {c.uid for c in claims}
         assert sorted(d["DeviceName"] for r in records.values() for d in r["devices"]) == sorted(

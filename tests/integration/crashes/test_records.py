@@ -308,7 +308,7 @@ def test_claim_whose_devices_are_free_and_held_is_set_up_anew(at):
         at.refused(c, "unprepare")
     at.front.call("claim.prepare", c.ref)
     assert [s["device"]["name"] for s in at.dummy.asked("device.setup")] == ["dummy0", "dummy1"] * 2
-    assert not any("Unfinished" in row or "Problem" in row for row in at.netclaim.rows())
+    assert not any(nc.is_unfinished(row) or "Problem" in row for row in at.netclaim.rows())
     at.unprepare(c)
 
 
@@ -325,7 +325,7 @@ def test_nothing_is_freed_without_a_record_of_that(at):
     with at.records_unwritable():
         assert "state directory" in at.refused(c, "unprepare")
     row, = at.netclaim.rows()
-    assert at.frees() == [] and "Unfinished" not in row and "Problem" not in row
+    assert at.frees() == [] and not nc.is_unfinished(row) and "Problem" not in row
     at.front.call("claim.prepare", c.ref)
     assert len(at.dummy.asked("device.setup")) == 1, "it is prepared as it was"
     at.unprepare(c)
@@ -337,9 +337,9 @@ def test_device_that_could_not_be_freed_is_the_claims_as_before(at):
     at.dummy.failures["device.free", "dummy0"] = mprpc.Error("internal", "stuck")
     at.refused(c, "unprepare")
     row, = at.netclaim.rows()
-    assert "Unfinished" not in row and "stuck" in row["Problem"] and entries(c) == ["dummy0"]
+    assert not nc.is_unfinished(row) and "stuck" in row["Problem"] and entries(c) == ["dummy0"]
     at.kill_statd()
-    assert "Unfinished" not in at.netclaim.rows()[0] and at.frees() == []
+    assert not nc.is_unfinished(at.netclaim.rows()[0]) and at.frees() == []
 
 
 @pytest.mark.parametrize("again", ["unprepare", "prepare"])
@@ -381,7 +381,7 @@ def test_device_in_two_records(at):
     at.close()
     at.statd = at.netclaim.start_statd()
     at.connect()
-    assert [(row["ClaimUID"], row.get("Unfinished")) for row in at.netclaim.rows()] == [(c.uid, None)]
+    assert [(row["ClaimUID"], nc.is_unfinished(row)) for row in at.netclaim.rows()] == [(c.uid, False)]
     assert at.frees() == []
 
 
@@ -567,7 +567,7 @@ def test_setup_that_passes_its_deadline_is_undone(at):
         at.front.call("claim.prepare", c.ref, timeout=30)
     assert "dummy0 is being prepared for claim" in at.refused(at.rival())
     row, = at.netclaim.rows()
-    assert row["Unfinished"] and at.netclaim.marked_pods() == {POD}
+    assert nc.is_unfinished(row) and at.netclaim.marked_pods() == {POD}
     go_on.set()
     procs_module.wait_for(lambda: at.netclaim.rows() == [], 20, "the device's being freed")
     assert at.frees() == [("dummy0", c.uid)] and at.netclaim.records() == {} and at.netclaim.marked_pods() == set()
@@ -580,7 +580,7 @@ def test_rollback_that_fails_is_tried_again(at):
     c = nc.Claim(at.netclaim, "c1", [result("dummy0"), result("dummy1", "b")])
     assert "no room in the kernel" in at.refused(c)
     row, = at.netclaim.rows()
-    assert (row["DeviceName"], row["Unfinished"]) == ("dummy0", True) and "it is stuck" in row["Problem"]
+    assert (row["DeviceName"], nc.is_unfinished(row)) == ("dummy0", True) and "it is stuck" in row["Problem"]
     assert "released by it" in at.refused(at.rival())
     at.statd.kill()
     at.close()
@@ -598,7 +598,7 @@ def test_killed_while_a_device_is_set_up(at):
 
     def die(*args):
         record, = at.netclaim.records().values()
-        assert [(d["DeviceName"], d["Unfinished"]) for d in record["devices"]] == [("dummy0", True)]
+        assert [(d["DeviceName"], nc.is_unfinished(d)) for d in record["devices"]] == [("dummy0", True)]
         assert at.netclaim.marked_pods() == {"pod-1"}
         at.statd.kill()
         return setup(*args)
@@ -612,7 +612,7 @@ def test_killed_while_a_device_is_set_up(at):
     assert at.frees() == [("dummy0", c.uid)]
     at.statd.wait_log("claim default/c1 was being prepared when the driver ended; freeing its device")
     at.front.call("claim.prepare", c.ref)
-    assert [r["DeviceName"] for r in at.netclaim.rows()] == ["dummy0"] and "Unfinished" not in at.netclaim.rows()[0]
+    assert [r["DeviceName"] for r in at.netclaim.rows()] == ["dummy0"] and not nc.is_unfinished(at.netclaim.rows()[0])
 
 
 @pytest.fixture
@@ -816,7 +816,7 @@ def test_link_that_appears_on_the_host(at, netns):
     """Its driver was bound again. That ends no sandbox."""
     at.prepare("c1", [result("dummy0")])
     at.attach(netns)
-    at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
+    at.dummy.let_appear("dummy0")
     procs_module.wait_for(lambda: len(at.dummy.asked("device.attach")) == 2, what="a second attach")
     assert len(at.dummy.asked("device.reclaim")) == 1
     at.detach()
@@ -827,7 +827,7 @@ def test_reclaim_without_an_answer_is_repeated(at, netns):
     at.prepare("c1", [result("dummy0")])
     at.attach(netns)
     at.dummy.fail_once("device.reclaim", "dummy0", mprpc.Error("deadline", "too late"))
-    at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
+    at.dummy.let_appear("dummy0")
     procs_module.wait_for(lambda: len(at.dummy.asked("device.attach")) == 2, what="a second attach")
 
 
@@ -835,7 +835,7 @@ def test_link_that_appears_and_is_in_its_sandbox(at, netns):
     at.prepare("c1", [result("dummy0")])
     at.attach(netns)
     at.dummy.failures["device.reclaim", "dummy0"] = mprpc.Error("busy", "it is not on the host")
-    at.dummy.peer.notify("manager.appeared", {"name": "dummy0"})
+    at.dummy.let_appear("dummy0")
     procs_module.wait_for(lambda: at.dummy.asked("device.reclaim"), what="the manager's being asked")
     procs_module.wait_for(lambda: at.check() == (1, 1), what="the end of the look")
     assert at.attached() == [("dummy0", "sandbox-1", "dummy0")]
@@ -902,7 +902,7 @@ def test_modes(at):
     assert mode_of(at.netclaim.state_dir / "claims") == (0o700, uid, gid)
     assert mode_of(at.netclaim.state_dir / "pods") == (0o750, uid, gid)
     assert mode_of(at.netclaim.state_dir / "claims" / f"{c.uid}.json")[0] == 0o600
-    hello = at.front.call("front.hello", {"role": "draplugind", "version": "0"})
+    hello = at.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
     found = at.netclaim.state_dir.stat()
     assert (hello["stateDev"], hello["stateIno"]) == (found.st_dev, found.st_ino)
     network = os.stat("/proc/self/ns/net")
@@ -1162,7 +1162,7 @@ def test_reason_of_any_length_can_be_read_back(at, netns):
     c.object["status"]["reservedFor"][0].update(name="other", uid=OTHER_POD)
     c.write()
     at.front.call("claim.prepare", c.ref)  # it is recorded
-    assert [d["Problem"] for d in at.netclaim.records()[c.uid]["devices"]] == [problem]
+    assert [p["message"] for d in at.netclaim.records()[c.uid]["devices"] for p in d["Problems"] if p["kind"] == "not-restored"] == [problem]
     c.path.unlink()
     at.kill_statd()
     assert "a record cannot be read" not in at.statd.log
@@ -1211,10 +1211,10 @@ def test_repeated_preparation_that_fails_keeps_what_an_earlier_one_has_left(at, 
     at.dummy.failures["device.setup", "dummy0"] = mprpc.Error("internal", "no room in the kernel")
     at.dummy.failures["device.free", "dummy1"] = mprpc.Error("internal", "it is stuck")
     assert "no room in the kernel" in at.refused(c)
-    assert [(r["DeviceName"], r["Unfinished"]) for r in at.netclaim.rows()] == [("dummy1", True)]
+    assert [(r["DeviceName"], nc.is_unfinished(r)) for r in at.netclaim.rows()] == [("dummy1", True)]
     at.dummy.failures["device.setup", failing] = mprpc.Error("internal", "not again")
     assert failing in at.refused(c)
-    assert [(r["DeviceName"], r["Unfinished"]) for r in at.netclaim.rows()] == [("dummy1", True)]
+    assert [(r["DeviceName"], nc.is_unfinished(r)) for r in at.netclaim.rows()] == [("dummy1", True)]
     assert "or released by it" in at.refused(at.rival("dummy1"))
     at.statd.kill()
     at.close()
@@ -1269,7 +1269,7 @@ def test_second_manager_that_reconnects_in_the_middle(at):
     held.go_on.set()
     assert "unavailable" in str(first.end())
     row, = at.netclaim.rows()
-    assert (row["DeviceName"], row["Unfinished"]) == ("vf0", True), "the other is free again"
+    assert (row["DeviceName"], nc.is_unfinished(row)) == ("vf0", True), "the other is free again"
     assert at.frees() == [("dummy0", c.uid)]
     assert "or released by it" in at.refused(at.rival("vf0"))
     at.sriov = type(at.sriov)(at.netclaim, "sr-iov", [nc.dedicated("vf0")])

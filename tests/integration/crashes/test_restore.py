@@ -378,7 +378,7 @@ def test_yaml_claims_and_status_of_a_replaced_claim(netclaim):
 def test_not_ready_before_every_manager_has_published(netclaim):
     netclaim.start_statd()
     front = mprpc.connect(netclaim.runtime_dir / "front.sock")
-    assert not front.call("front.hello", {"role": "draplugind", "version": "0"})["ready"]
+    assert not front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})["ready"]
     dummy = nc.MockManager(netclaim, "dummy", [nc.dedicated("dummy0")])
     status = netclaim.status()
     assert not status["ready"] and any("dmgr-rxqueue has not published" in m for m in status["missing"])

@@ -78,7 +78,7 @@ def wait_address(node, use, address, seconds=20):
 
 
 def wait_problem(node, text, seconds=20):
-    wait_for(lambda: text in node.rows()[0].get("Note", ""), seconds, node.rows)
+    wait_for(lambda: text in nc.note(node.rows()[0]), seconds, node.rows)
 
 
 def first_address(use):

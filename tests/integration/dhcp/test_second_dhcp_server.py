@@ -84,6 +84,7 @@ def test_acknowledgement_wins_if_the_record_names_no_server(node):
         node.restart(*BOTH)
         use.attach()
         wait_for(lambda: second.count("DHCPNAK"), 10, "the refusal")
+    wait_for(lambda: "leaseTerms" in recorded(node), 20, "the server in the record")
     wait_for(lambda: "leaseTerms" in json.dumps(use.claim.status), 20, "the server in the status")
     assert recorded(node)["leaseTerms"]["server"] == lan.address(ROUTER)
     assert not second.count("DHCPDISCOVER")

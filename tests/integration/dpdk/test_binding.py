@@ -10,6 +10,7 @@ import signal
 import pytest
 
 import mprpc
+import netclaim as nc
 from adapter_drivers import DRIVERS, NO_MAC
 from procs import wait_for
 
@@ -170,7 +171,7 @@ def test_function_that_was_bound_before(node):
     use.unprepare()
     assert (function.driver, function.resets) == ("vfio-pci", 0)
     assert "access" not in node.use(other).prepare()["devices"][0]
-    assert "no file of VFIO: no IOMMU protects" in node.rows()[0]["Note"]
+    assert "no file of VFIO: no IOMMU protects" in nc.note(node.rows()[0])
 
 
 @pytest.mark.parametrize("bound_before", [False, True])

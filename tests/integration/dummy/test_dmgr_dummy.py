@@ -107,8 +107,7 @@ def manager(statd, start):
 def test_it_greets_restores_and_publishes(statd, start):
     process = start()
     version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
-    assert statd.next_hello() == {"type": "dummy", "version": version, "probes": True,
-                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit", "try"]}
+    assert statd.next_hello() == {"type": "dummy", "version": version}
     gone = alloc("dummy7")  # no longer in the inventory, and yet somebody has it
     wrong = alloc("dummy1", device=device("dummy1", state=state("dummy2")))
     assert statd.inventories.empty()
@@ -224,7 +223,7 @@ def test_taken_names_are_a_collision(statd, manager, pod):
     with socket.socket(fileno=pod.open_socket()) as sock:
         statd.call("device.check", {"names": ["net1", "net2"]}, [sock.fileno()])
         for name in ("eth0", "alt0"):
-            assert statd.refused("conflict", "device.check", {"names": ["net1", name]}, [sock.fileno()]) == (
+            assert statd.refused("name_taken", "device.check", {"names": ["net1", name]}, [sock.fileno()]) == (
                 f'interface name collision: "{name}" already exists in pod namespace (possibly from CNI). '
             "Set another podIfName, and create the pod again.")
 
@@ -390,7 +389,7 @@ def test_reclaim_of_a_link_that_ended_with_its_namespace(statd, manager, host):
 def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, manager, host, pod):
     statd.call("device.setup", alloc())
     with socket.socket(fileno=pod.open_socket()) as sock:
-        statd.refused("conflict", "device.attach", attachment(if_name="eth0"), [pod.fd, sock.fileno()])
+        statd.refused("name_taken", "device.attach", attachment(if_name="eth0"), [pod.fd, sock.fileno()])
     assert "dummy0" in host.links() and set(pod.links()) == POD_LINKS
     statd.attach(pod)
 

@@ -521,15 +521,9 @@ def test_pod_that_removes_its_filter_is_reported(node, command, report):
         assert report in node.statctl("traffic")
 
 
-def test_record_with_a_filter_has_a_new_version(node):
-    """An older release would attach the device without it."""
+def test_filter_is_restored_from_its_record(node):
     node.start_filtered()
     with node.use(0, at(5, ingress=[])) as filtered, node.use(1, at(6)) as plain:
-        records = (node.state_dir / "claims").iterdir()
-        assert sorted(json.loads(r.read_text().splitlines()[-1])["version"] for r in records) == [
-            2,
-            3,
-        ]
         filtered.detach()
         wait_for(lambda: "back from the pod" in node.statctl("explain", "lan-0"), 10, "its return")
         node.restart("statd")

@@ -126,7 +126,7 @@ def test_draplugind_is_called_for_what_is_new(at):
     def be_draplugind():
         front = mprpc.connect(at.netclaim.runtime_dir / "front.sock", {
             "claim.changed": lambda _, params, fds: told.append(params["prepared"]["devices"][1].get("ips")) or {}})
-        front.call("front.hello", {"role": "draplugind", "version": "0"})
+        front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
         return front
     front = be_draplugind()
     at.attach()

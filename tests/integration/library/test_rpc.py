@@ -146,9 +146,9 @@ def test_a_notification_that_comes_as_a_call(netclaim, sock, method, params):
     (b"\xdf\x0f\xff\xff\xff", "cannot fit"),
     (b"\x94\x00\x01\xdb\xff\xff\xff\xff", "bytes"),
     (b"\x91" * 40, "nested"),
-    (b"\xc1", "0xc1"),
-    (b"\x94\x00\x01\xc4\x01x", "0xc4"),
-    (b"\x94\x00\x01\xd4\x01x", "0xd4"),
+    (b"\xc1", "not MessagePack"),
+    (b"\x94\x00\x01\xc4\x01x", "binary"),
+    (b"\x94\x00\x01\xd4\x01x", "extension"),
     (msgpack.packb([0, 1, "status", [{5: 1}]]), "key is not a text"),
     (b"\x94\x00\x01\xa6status\x91\x82\xa1a\x01\xa1a\x02", "twice"),
     (b"\x94\x00\x01\xa6status\x91\x81\xa1a\xa1\xff", "UTF-8"),
@@ -250,7 +250,7 @@ def test_stray_descriptors_end_the_connection(netclaim):
         return [held for held in procs_module.paths_held_by(netclaim.statd.pid) if held == os.devnull]
     before = strays()
     with open(os.devnull, "rb") as null:
-        query.send(msgpack.packb([0, 1, "front.hello", [{"role": "draplugind", "version": "1"}]]), [null.fileno()])
+        query.send(msgpack.packb([0, 1, "front.hello", [{"role": "draplugind", "version": mprpc.VERSION}]]), [null.fileno()])
         query.receive()
         assert query.receive() is None
     netclaim.statd.wait_log("it sent descriptors that belong to no message")
@@ -365,9 +365,9 @@ def test_a_manager_takes_no_role_but_its_own(netclaim):
         program.wait_log("serving")
         program.stop()
     for socket_name, method, hello in (
-            ("manager", "manager.hello", {"type": "netns", "version": "0"}),
-            ("manager", "manager.hello", {"type": "dummy", "version": "0"}),
-            ("front", "front.hello", {"role": "draplugind", "version": "0"})):
+            ("manager", "manager.hello", {"type": "netns", "version": mprpc.VERSION}),
+            ("manager", "manager.hello", {"type": "dummy", "version": mprpc.VERSION}),
+            ("front", "front.hello", {"role": "draplugind", "version": mprpc.VERSION})):
         with group(64712):
             raw = Raw(netclaim.runtime_dir / f"{socket_name}.sock")
         assert "this process runs in group 64712" in str(raw.request(1, method, hello)[2])
@@ -447,15 +447,15 @@ def test_one_front_cannot_take_the_place_of_the_other(netclaim, own, other, meth
         return subprocess.run([sys.executable, "-c", ASK_AS, netclaim.runtime_dir / "front.sock", statd_group, uid, asked,
                                json.dumps(about)], capture_output=True, text=True, check=True).stdout.strip()
     refusal = f"{other} has another user than {uid}: set it with --{other}-user of statd"
-    assert ask("front.hello", {"role": other, "version": "0"}) == refusal
+    assert ask("front.hello", {"role": other, "version": mprpc.VERSION}) == refusal
     assert ask(method, params) == refusal
-    assert ask("front.hello", {"role": own, "version": "0"}) == "None"
+    assert ask("front.hello", {"role": own, "version": mprpc.VERSION}) == "None"
 
 
 def test_only_managers_that_are_enabled(netclaim):
     manager = Raw(netclaim.runtime_dir / "manager.sock")
     for kind, word in (("vdpa", "no manager"), ("sr-iov", "not enabled")):
-        _, _, error, _ = manager.request(1, "manager.hello", {"type": kind, "version": "1"})
+        _, _, error, _ = manager.request(1, "manager.hello", {"type": kind, "version": mprpc.VERSION})
         assert word in error["message"]
     _, _, error, _ = manager.request(1, "manager.devices", {"devices": []})
     assert "manager.hello first" in error["message"]

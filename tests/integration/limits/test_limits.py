@@ -99,6 +99,7 @@ def test_which_pool_a_claim_is_of():
 
 
 @pytest.mark.needs_root
+@pytest.mark.needs_root
 def test_attributes_and_a_restart_under_new_limits(procs, rundir):
     """Those of the configuration have room before the last ones of a full device."""
     entries = [
@@ -123,6 +124,8 @@ def test_attributes_and_a_restart_under_new_limits(procs, rundir):
     assert "'a27' is left out" in notes["full"] and "the device has its own" in notes["vf1"]
 
     node.start_draplugind()
+    node.start_netnsd()
+    node.wait_peer("netnsd", "connected")
     parameters = {"ipv4Addr": "10.1.0.5/24", "interface": {"addressPool": "red"}}
     claim = nc.Claim(node, "c", [nc.result("vf0")], [nc.opaque(parameters)])
     with node.kubelet() as kubelet:

@@ -185,7 +185,7 @@ def play_draplugind(node):
     """An attach waits until the files are written."""
     handlers = {"claim.changed": lambda *_: {}}
     node.front = mprpc.connect(node.runtime_dir / "front.sock", handlers)
-    node.front.call("front.hello", {"role": "draplugind", "version": "0"})
+    node.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
 
 
 def start_rdma(node, pool=None):

@@ -145,8 +145,6 @@ def test_dhcp_traffic_diagnosis_and_record(node):
         assert traffic(node)["counters"]["txPackets"] > 0
         shown = node.statctl("diagnose", "lan-0", "from", NODE[0])
         assert f"{ROUTER[0]} answers" in shown and "No fault was found" in shown, shown
-        (record,) = (node.state_dir / "claims").iterdir()
-        assert json.loads(record.read_text().splitlines()[-1])["version"] == 4
     assert not ports(node)
 
 
@@ -375,7 +373,6 @@ def test_target_of_a_migration_sends_nothing(node, guest):
         use.attach()
         assert "UP" not in link_in(use.pod)["flags"] and kinds(node) == []
         assert "as staysDown asks for" in node.statctl("diagnose", "lan-0")
-        assert [record["version"] for record in node.records().values()] == [5]
         (counted,) = json.loads(node.host.ip(f"-json -stats link show {port_of(node)}"))
         assert counted["stats64"]["rx"]["packets"] == 0
         add_machine(use.pod, guest)
@@ -407,7 +404,6 @@ def test_mac_spoof_check_of_a_running_pod(node):
         assert source_seen(use.pod, node.world.peer, ROUTER[0], GUEST) == GUEST
         assert "only the device's own MAC address" in node.statctl("explain", "lan-0")
         assert "No fault was found" in node.statctl("diagnose", "lan-0")
-        assert [record["version"] for record in node.records().values()] == [5]
         use.pod.ip("link set net1 address 02:00:00:00:99:03")
         assert not reaches(use.pod, ROUTER[0])
 

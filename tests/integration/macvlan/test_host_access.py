@@ -264,15 +264,15 @@ def test_note_follows_the_kernel_after_a_restart(node, is_limited):
     host.ip(f"address delete {OWN[1]}/64 dev {PARENT}")
     node.start(ON | {"shared": True, "count": 3, "bandwidth": "10M"})
     with node.use("lan-shared", at(), bandwidth="1M") as use:
-        assert "hostAccess" in node.rows()[0]["Note"]
+        assert "hostAccess" in nc.note(node.rows()[0])
         node.manager.kill()
         if not is_limited:
             use.pod.run("tc", "qdisc", "delete", "dev", "net1", "root")
         host.ip(f"address add {OWN[1]}/64 dev {PARENT} nodad")
         restart_manager(node)
-        wait_for(lambda: "hostAccess" not in node.rows()[0].get("Note", ""), 5, node.rows)
-        assert ("not enforced" in node.rows()[0].get("Note", "")) != is_limited
-        assert "sch_tbf" not in node.rows()[0].get("Note", "")
+        wait_for(lambda: "hostAccess" not in nc.note(node.rows()[0]), 5, node.rows)
+        assert ("not enforced" in nc.note(node.rows()[0])) != is_limited
+        assert "sch_tbf" not in nc.note(node.rows()[0])
 
 
 def test_only_the_addresses_of_the_allocation_count(node):

@@ -138,7 +138,6 @@ def test_matter(node, world, event):
     with node.use("matter-0") as use:
         if event == "change":
             advertise_thread(world.host)
-            wait_for(lambda: len(addresses_of(use.pod)) == 2, 10, "the advertised address")
             assert way(use.pod, THREAD_DEVICE) == "eth0"
             node.change_spec(networks=[network])
             use.attach()

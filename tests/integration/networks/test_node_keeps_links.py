@@ -133,7 +133,7 @@ def test_parent_that_is_an_ipvlan_interface(node):
     refused(node.use("own-0", PRIVATE_L3).prepare, "must have the mode l3s")
     with node.use("own-1") as use:
         assert ipvlan_of(use.pod, "net1")["mode"] == "l3s"
-        assert "Note" not in node.rows()[0]
+        assert not nc.note(node.rows()[0])
     assert ipvlan_of(host, "own")["mode"] == "l3s"
 
 

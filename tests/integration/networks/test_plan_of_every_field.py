@@ -12,9 +12,6 @@ start with their old claims. Then they are deleted and created again, as by thei
 The changes come from the tables of fields: lib/field_changes.py. NETCLAIM_SEED draws other values.
 NETCLAIM_CHANGES is a regular expression for the labels of the cases that the short form runs
 instead of its own. With -s, each case and the tally are printed.
-
-The release 0.6.0 fails. `tests/compat/releases.py` builds it; then run this file with
-NETCLAIM_BUILD=$(echo ~/.cache/netclaim/releases/7bf955a3-*/build/release).
 """
 
 import collections

@@ -8,6 +8,7 @@ import uuid
 import pytest
 
 import mprpc
+import netclaim as nc
 import queue_adapter as sim
 from procs import wait_for
 from queue_drivers import as_it_was_given, with_more_bits
@@ -358,4 +359,4 @@ def test_what_zero_copy_lacks_on_a_veth(node):
     assert "driver cannot split headers" in message
     with node.use():
         (row,) = node.rows()
-        assert "leasing RX queue" in row["Note"] and "driver cannot split headers" in row["Note"]
+        assert "leasing RX queue" in nc.note(row) and "driver cannot split headers" in nc.note(row)

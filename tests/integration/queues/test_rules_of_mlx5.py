@@ -8,6 +8,7 @@ import subprocess
 import pytest
 
 import mprpc
+import netclaim as nc
 import queue_adapter as sim
 from procs import BUILD, patient, wait_for
 from queue_drivers import AUTO, OFF, ON, QUEUE_DRIVERS
@@ -116,8 +117,8 @@ def test_traffic_that_is_not_steered_is_reported(node, options, is_told):
     with node.use(options) as use:
         for _ in "first attach", "repeated attach":
             (row,) = node.rows()
-            assert row["State"] == "attached" and "leasing RX queue" in row["Note"]
-            assert (text in row["Note"]) == is_told
+            assert row["State"] == "attached" and "leasing RX queue" in nc.note(row)
+            assert (text in nc.note(row)) == is_told
             use.attach()
         assert (text in node.statctl("explain", use.claim.ref["name"])) == is_told
         assert (text in str(use.claim.status)) == is_told

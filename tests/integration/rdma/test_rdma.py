@@ -59,7 +59,7 @@ def as_draplugind(node):
     """An attach with `rdma` waits until the files of the containers are written."""
     handlers = {"claim.changed": lambda *_: {}}
     node.front = mprpc.connect(node.runtime_dir / "front.sock", handlers)
-    node.front.call("front.hello", {"role": "draplugind", "version": "0"})
+    node.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
 
 
 def picture(node, function):
@@ -180,7 +180,7 @@ def test_driver_that_takes_no_guid(node):
     function, _ = start(node)
     node.rdma.ignores_ports = True
     node.use(function, RDMA).prepare()
-    assert "rdma_cm cannot connect" in node.rows()[0]["Note"]
+    assert "rdma_cm cannot connect" in nc.note(node.rows()[0])
     assert function.port.mac == NO_MAC
 
 
@@ -324,7 +324,7 @@ def test_note_on_the_guid_stays_when_an_attach_returns_the_device(node):
         use.detach()
         use.sandbox["sandboxID"] += "-next"
         use.attach()
-        assert node.rows()[0].get("Note", "").count("has no GUID") == 1
+        assert nc.note(node.rows()[0]).count("has no GUID") == 1
 
 
 def start_network(node, parent, **more):
@@ -458,7 +458,7 @@ def test_diagnose_looks_for_the_gid(node, is_child):
     with use:
         assert result_with("0000:0000:0000:0000:0000:ffff:c000:0201") == ["bad"]
         assert result_with("0000:0000:0000:0000:0000:ffff:c000:022a") == ["good"]
-        assert "Note" not in node.rows()[0]
+        assert not nc.note(node.rows()[0])
 
 
 def test_diagnose_misses_no_gid_of_a_device_that_it_cannot_see(node):

@@ -124,8 +124,6 @@ def test_source_routing_only(node, world, network):
         for group in "224.0.0.1", "192.0.2.255":
             with udp_socket(world.host, 0, HOST[0]) as caller, udp_socket(pod) as server:
                 assert answer_source(caller, server, group) == "192.0.2.200"
-        (record,) = (node.state_dir / "claims").iterdir()
-        assert json.loads(record.read_text().splitlines()[-1])["version"] == 4
         during = routing_of(pod)
         node.restart("statd", "dmgr-macvlan")
         use.attach()

@@ -166,8 +166,7 @@ def test_inventory(statd, start, host, tree):
     tree.device("0000:03:00.0", "e1000e", "eth9")
     process = start()
     version = (pathlib.Path(__file__).parents[3] / "VERSION").read_text().strip()
-    assert statd.next_hello() == {"type": "sr-iov", "version": version, "probes": True,
-                                  "can": ["probe", "bonds", "drivers", "survey", "verify", "update", "answers", "inspect", "netkit", "try"]}
+    assert statd.next_hello() == {"type": "sr-iov", "version": version}
     assert statd.inventories.empty()
     statd.restore()
     found = statd.next_inventory()
@@ -961,7 +960,7 @@ def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, host, pod, vf0
     dress(host)
     prepared = statd.setup(vf0)
     after_setup = host.state()
-    statd.attach(pod, prepared, if_name="eth0", refused="conflict")
+    statd.attach(pod, prepared, if_name="eth0", refused="name_taken")
     assert set(pod.links()) == POD_LINKS
     assert {**host.state(), "ifalias": None} == {**after_setup, "ifalias": None}
     assert statd.attach(pod, prepared)["ifName"] == "net1"
@@ -970,7 +969,7 @@ def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, host, pod, vf0
 def test_taken_names_are_a_collision(statd, manager, pod):
     with socket.socket(fileno=pod.open_socket()) as sock:
         statd.call("device.check", {"names": ["net1", "net2"]}, [sock.fileno()])
-        assert '"eth0" already exists' in statd.refused("conflict", "device.check", {"names": ["eth0"]}, [sock.fileno()])
+        assert '"eth0" already exists' in statd.refused("name_taken", "device.check", {"names": ["eth0"]}, [sock.fileno()])
 
 
 def test_free_touches_nothing_that_the_claim_has_no_more(statd, host, manager, vf0):

@@ -47,8 +47,8 @@ def configuration(counts=None, **pool):
 class Node(nc.Netclaim):
     """Netclaim; the physical functions and dmgr-sriov are in the VM's own network namespace."""
 
-    def __init__(self, procs, rundir, lab=None):
-        super().__init__(procs, rundir, configuration())
+    def __init__(self, procs, rundir, lab=None, **pool):
+        super().__init__(procs, rundir, configuration(**pool))
         self.lab = lab
         self.daemons = {}
         if lab:
@@ -1382,7 +1382,7 @@ class Cycle:
     KILLED = ("statd", "netnsd", "dmgr-sriov")
 
     def __init__(self, procs, rundir):
-        self.node = Node(procs, rundir)
+        self.node = Node(procs, rundir, limits=[{}])  # the options have a proxy neighbor
         self.node.start_all()
         self.front = None
         self.held = []

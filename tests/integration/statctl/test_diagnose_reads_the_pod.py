@@ -113,6 +113,8 @@ PARAMETERS = {
 def test_healthy_pod_has_no_difference(node, kind, which):
     node.start_on_lan(kind, {"ranges": [RANGE | {"rangeStart": OWN}, RANGE6]})
     parameters = dict(PARAMETERS[which])
+    if which == "rules":
+        node.change_pool(limits=[{}])  # for the proxy
     with node.claim(OF_POOL | parameters.pop("interface", {}), **parameters):
         assert set(checks_of(node, name=DEVICES[kind][0])) <= {"filter"}
 

@@ -11,7 +11,6 @@ import time
 import pytest
 import yaml
 
-import releases
 import shells
 
 DRIVER = "networkdriver.cilium.io"
@@ -56,13 +55,13 @@ for node in nodes:
 """
 
 
-@shells.each_system
+@pytest.fixture
 def plugin(request, tmp_path):
     """Runs it; returns the exit status, the pods that were asked, and standard error. calls has the arguments of each kubectl."""
     (tmp_path / "kubectl").write_text(KUBECTL)
     (tmp_path / "kubectl").chmod(0o755)
     log = tmp_path / "kubectl.log"
-    command, of_system = shells.plugin_on(request.param, tmp_path)
+    command, of_system = shells.plugin_on(getattr(request, "param", "debian"), tmp_path)
 
     def run(nodes, *words, **environment):
         log.write_text("")
@@ -76,6 +75,7 @@ def plugin(request, tmp_path):
 
 
 @pytest.mark.parametrize("statuses", [(0, 0, 0), (1, 3, 0), (3, 0, 1)])
+@shells.on_each_system
 def test_all_nodes_and_the_highest_status(plugin, statuses):
     assert plugin(dict(zip("abc", statuses)), "status") == (max(statuses), ["pod-a", "pod-b", "pod-c"], "--- a\n--- b\n--- c\n")
 
@@ -139,6 +139,7 @@ def test_kubectl_that_has_called_the_plugin_gets_its_options(plugin, tmp_path):
 @pytest.mark.parametrize(("content", "is_replaced"), [(b"networks: []\n", False), (gzip.compress(b"backup/"), False), (b"", True),
                                                       (gzip.compress(b"netclaim-report/summary.json\0"), True)],
                          ids=["values", "another archive", "empty", "a report"])
+@shells.on_each_system
 def test_report_replaces_only_a_report(plugin, tmp_path, content, is_replaced):
     (tmp_path / "kubectl").write_text(KUBECTL_OF_ONE_SILENT_NODE.replace(" a b ;;", " a ;;"))
     (tmp_path / "file").write_bytes(content)
@@ -196,6 +197,7 @@ def test_pod_that_is_not_scheduled(plugin):
     assert plugin({"": 1, "a": 0}, "status") == (1, ["pod-", "pod-a"], "--- pod-, not scheduled\n--- a\n")
 
 
+@shells.on_each_system
 def test_local_files_are_sent_with_their_sizes(plugin, tmp_path):
     (tmp_path / "it's.yaml").write_text("networks: []\n")
     assert plugin({"a": 0}, "check", str(tmp_path / "it's.yaml"))[:2] == (0, ["pod-a"])
@@ -204,6 +206,7 @@ def test_local_files_are_sent_with_their_sizes(plugin, tmp_path):
 
 
 @pytest.mark.parametrize("typed", ["FD00:1:0:0::0121", "fd00:0:0:1:0:0:0:1", "fd00::1:0:0:1:0", "1:0:2:3:4:5:6:7", "0:0::1", "fd00:0::"])
+@shells.on_each_system
 def test_address_is_found_in_any_spelling(plugin, typed):
     usual = ipaddress.ip_address(typed)
     records = ["claim\tns\tc\tuid", "result\tnetworkdriver.cilium.io\ta\td", "allocated",
@@ -214,8 +217,7 @@ def test_address_is_found_in_any_spelling(plugin, typed):
 
 def records(*lines):
     """The cluster has the networks lan and storage, with one interface of lan on each node."""
-    selector = f'device.attributes["{DRIVER}"].pool == "%s"'
-    classes = [f"class|{n}.{DRIVER}|{DRIVER}/{n}|{selector % n} " for n in ("lan", "storage")]
+    classes = [f"class|{n}.{DRIVER}|{DRIVER}/{n}|netclaim-network={n},|{DRIVER}" for n in ("lan", "storage")]
     devices = [f"device|{node}|d|lan|||" for node in "ab"]
     known = [*classes, *devices, "served|cpu|intel.com/storage", "all claims"]
     return "\n".join([*known, *lines]).replace("|", "\t")
@@ -255,6 +257,7 @@ FIRST_QUESTIONS = {
 
 @pytest.mark.second_tier("kubectl netclaim")
 @pytest.mark.parametrize("question", FIRST_QUESTIONS)
+@shells.on_each_system
 def test_first_question_is_answered(plugin, question):
     node, lines, answer = FIRST_QUESTIONS[question]
     for command, status in ("explain", 0), ("diagnose", 4):
@@ -307,7 +310,7 @@ def test_remedy_fits_what_the_scheduler_lacks(plugin):
         return json.loads(plugin.stdout)[0]["problem"]
 
     lan, old, served = f"{DRIVER}/lan", f"{DRIVER}/old", "intel.com/storage"
-    selector = f'device.attributes["{DRIVER}"].pool == "lan" '
+    selector = f'|device.driver == "{DRIVER}" && device.attributes["{DRIVER}"].pool == "lan" '
     assert "ResourceClaimTemplate" in problem(lan, lan)
     # An API server without the feature drops extendedResourceName from the class.
     assert "ResourceClaimTemplate" in problem(old, old, f"class|old.{DRIVER}||{selector}")
@@ -368,24 +371,28 @@ def test_pod_that_only_starts_or_ends_has_a_minute(plugin):
     assert results(0, "event|uid|2026|AttachWaiting|x", "event|uid-db|2026|PrepareFailed|x") == ["bad", "bad", "in-progress"]
 
 
-def test_problem_of_a_ready_device_is_shown(plugin):
-    """Up to release 0.6.0, only the message shows it."""
-    def problem(message, *more):
-        lines = [*claim_of("ns/web", "b"), f"condition|True|Ready|{message}", *more, *RUNS]
-        plugin({}, "pods", "-ojson", RECORDS=records(*lines))
-        return json.loads(plugin.stdout)[0]["problem"]
-
-    assert problem("no rate limit") == "no rate limit"
-    assert problem("no rate limit", "condition|False|NoCarrier|cable") == "NoCarrier: cable"
-    assert problem("Device is ready, and attached by Multus") is None
-    assert problem("leasing RX queue nic0/7 to eth0: this kernel leases no queues") is None
-    # as release 0.5.0 writes them
-    assert problem("its ipvlan mode is l3s, like that of the node's interface 'own'") is None
-    assert problem("BPF programs of the host were detached: 7, 8") is None
-    assert problem("no UDP rules; BPF programs of the host were detached: 7") is not None
+def test_false_condition_comes_before_a_listed_problem(plugin):
+    lines = [*claim_of("ns/web", "b"), "problems|2", "condition|True|Ready|slow", "condition|False|NoCarrier|cable", *RUNS]
+    plugin({}, "pods", "-ojson", RECORDS=records(*lines))
+    assert json.loads(plugin.stdout)[0]["problem"] == "NoCarrier: cable"
 
 
-@pytest.mark.second_tier("kubectl netclaim")
+OF_POOL = f'device.driver == "{DRIVER}" && device.attributes["{DRIVER}"].pool == "lan"'
+
+
+@shells.on_each_system
+@pytest.mark.parametrize("labels, selector, network", [
+    ("a=b,netclaim-network=lan,netclaim-vf-pool/fast=true,", DRIVER, "lan"),
+    ("", OF_POOL, "lan"),
+    ("", f"!({OF_POOL})", "own"),
+    ("", f"{OF_POOL} && true", "own"),
+])
+def test_network_of_a_class(plugin, labels, selector, network):
+    lines = [f"class|own|{DRIVER}/own|{labels}|{json.dumps(selector)}", WAITS, f"limit|{DRIVER}/own|1"]
+    plugin({}, "pods", "-ojson", RECORDS=records(*lines))
+    assert json.loads(plugin.stdout)[0]["network"] == network
+
+
 def test_diagnose_of_a_pod_that_waits_for_an_address(plugin):
     event = f"event|uid-web|2026|PrepareWaiting|{FULL}"
     shown = records(event, *claim_of("ns/web", "b")[:4], RUNS[0], "pending", RUNS[1])
@@ -410,7 +417,7 @@ def test_static_pod_is_told_to_become_a_daemonset(plugin):
 
 def test_pod_with_the_renamed_annotation_and_no_claim_has_a_problem(plugin):
     limit = f"{DRIVER}/lan.multus"
-    of_limit = f'class|lan.multus.{DRIVER}|{limit}|device.attributes["{DRIVER}"].pool == "lan" '
+    of_limit = f'class|lan.multus.{DRIVER}|{limit}|netclaim-network=lan,|{DRIVER}'
     pod = [of_limit, "beside|false", RUNS[0], "annotated|lan|netclaim-networks"]
     for start, lines in [
         ("left by Multus", pod),
@@ -421,6 +428,7 @@ def test_pod_with_the_renamed_annotation_and_no_claim_has_a_problem(plugin):
         assert row["problem"].startswith(start)
 
 
+@shells.on_each_system
 def test_diagnose_as_json_asks_the_node_of_the_pod(plugin):
     answer = plugin({"a": 0, "b": 0}, "diagnose", "-o", "json", "ns/web", "to", "10.0.0.1")
     assert answer == (0, ["pod-b"], "")
@@ -428,6 +436,7 @@ def test_diagnose_as_json_asks_the_node_of_the_pod(plugin):
 
 
 @pytest.mark.second_tier("kubectl netclaim")
+@shells.on_each_system
 def test_two_pods_with_one_mac_address(plugin):
     shown = records(*claim_of("x/twin", "a"), *claim_of("ns/web", "b"), *RUNS)
     cause = "the pod x/twin has the same MAC address, 02:00:00:00:00:01. Give one"
@@ -475,6 +484,7 @@ elif "exec" in sys.argv:
 """
 
 
+@shells.on_each_system
 def test_pod_of_plan_mounts_only_what_it_reads(plugin, tmp_path):
     (tmp_path / "kubectl").write_text(KUBECTL_OF_PLAN)
     assert plugin({}, "plan", "-")[0] == 0
@@ -482,14 +492,6 @@ def test_pod_of_plan_mounts_only_what_it_reads(plugin, tmp_path):
     places = {each["name"]: each["mountPath"] for each in spec["containers"][0]["volumeMounts"]}
     mounts = {v["hostPath"]["path"]: places[v["name"]] for v in spec["volumes"] if "hostPath" in v}
     assert mounts == {p: f"/host{p}" for p in ("/run/netclaim", "/run/nri", "/proc/sys/net")}
-
-
-@pytest.mark.slow
-def test_image_of_a_release_without_plan(plugin, tmp_path):
-    older = releases.released("0.5.0").build / "statctl"
-    (tmp_path / "kubectl").write_text(KUBECTL_OF_SILENT_NODE.replace('read -r _ <"$0.fifo"', f"{older} --cluster plan"))
-    status, _, said = plugin({}, "plan", "-")
-    assert status == 1 and "is too old for plan" in said
 
 
 # Its "exec" is silent until the test opens a FIFO.
@@ -523,6 +525,7 @@ esac
 
 @pytest.mark.slow
 @pytest.mark.second_tier("unequal nodes")
+@shells.on_each_system
 def test_summary_asks_another_node_if_one_is_silent(plugin, tmp_path):
     (tmp_path / "kubectl").write_text(KUBECTL_OF_ONE_SILENT_NODE)
     done = subprocess.run([*plugin.command, "summary"], env=plugin.environment, capture_output=True, text=True, timeout=40, check=True)

@@ -42,7 +42,7 @@ class Cluster(PlayedPlugin):
         pool = {"name": "lan", "isNetwork": True, "isPlanned": True, "verdict": GOOD} | self.pool
         pod = {"namespace": "default", "name": f"web-{self.n_asked}", "pool": "lan"}
         pod |= {"verdict": GOOD, "addressPool": "lan", "newAddresses": self.new_addresses}
-        plan = dict.fromkeys(("isComplete", "hasStatd", "hasNRISocket", "isNRIConnected"), True)
+        plan = dict.fromkeys(("hasStatd", "hasNRISocket", "isNRIConnected"), True)
         return json.dumps({"node": plan | {"pools": [pool], "pods": [pod]} | self.facts})
 
     def plan(self, network, *options, **values):
@@ -120,10 +120,9 @@ UNCHECKED = {"unchecked": [{"field": "ipam", "reason": "no plugin was asked"}]}
         (UNCHECKED, {}, []),
         ({}, UNCHECKED, []),
         ({}, {"hasStatd": False}, []),
-        ({}, {"isComplete": False}, []),
         ({}, {}, ["--node=node-1"]),
     ],
-    ids=["field of a network", "field of the spec", "no statd", "old statctl", "one node"],
+    ids=["field of a network", "field of the spec", "no statd", "one node"],
 )
 def test_last_line_says_that_something_was_not_checked(tmp_path, pool, facts, options):
     cluster = Cluster(tmp_path)

@@ -17,6 +17,7 @@ NODE_INFO = {
     "kernelVersion": "6.1.0",
     "containerRuntimeVersion": "containerd://2.1.0",
 }
+GOOD = {"verdict": {"result": "good"}}
 NODE_STATUS = {"conditions": [{"type": "Ready", "status": "True"}], "nodeInfo": NODE_INFO}
 
 
@@ -57,13 +58,22 @@ def run_on_cluster(argv, node_configs, agent, listed=None, cluster_configs=()):
     return statctl.returncode, printed
 
 
+def good_plan(*networks, pods=()):
+    """The answer of a node."""
+    pools = [{"name": name, "isNetwork": True, "isPlanned": True} | GOOD for name in networks]
+    node = {"pools": pools, "pods": pods, "hasStatd": True}
+    return {"node": node | {"hasNRISocket": True, "isNRIConnected": True}}
+
+
 def plan_over(tmp_path, spec, manager, values):
     """The node a has this spec from this client, and a pod of the network old."""
     path = tmp_path / "values.yaml"
     path.write_text(json.dumps(values))
     config = {"metadata": {"name": "a", "managedFields": [{"manager": manager}]}, "spec": spec}
-    good = {"lan": {"result": "good"}, "old": {"result": "good"}}
-    answer = {"networks": good, "pods": {"old": ["default/web"]}, "hasNRI": True}
+    names = [network["name"] for network in values.get("networks", ())]
+    verdict = {"result": "good" if "old" in names else "bad"}
+    pod = {"namespace": "default", "name": "web", "pool": "old", "verdict": verdict}
+    answer = good_plan(*names, pods=[pod] if "networks" in spec else [])
     return run_on_cluster(["plan", path], [config], lambda *_: answer)
 
 
@@ -94,7 +104,7 @@ def test_plan_of_one_node_reads_no_other(tmp_path):
     path = tmp_path / "values.yaml"
     path.write_text(json.dumps({"networks": [LAN]}))
     configs = [{"metadata": {"name": n}, "spec": {"networks": [{"name": n}]}} for n in "ab"]
-    answer = {"networks": {"lan": {"result": "good"}}, "hasNRI": True}
+    answer = good_plan("lan")
     listed = []
     _, plan = run_on_cluster(["plan", path, "--node=b"], configs, lambda *_: answer, listed)
     assert {n["name"]: n["change"] for n in plan["networks"]} == {"lan": "new", "b": "removed"}
@@ -171,7 +181,7 @@ def refused_by_node():
 def plan_beside(tmp_path, document, node_config, *cluster_configs):
     path = tmp_path / "planned.yaml"
     path.write_text(json.dumps(document))
-    answer = {"networks": {"lan": {"result": "good"}}, "hasNRI": True}
+    answer = good_plan("lan")
     argv = ["plan", path]
     return run_on_cluster(argv, [node_config], lambda *_: answer, None, cluster_configs)[1]
 

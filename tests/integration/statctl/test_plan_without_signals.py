@@ -44,4 +44,5 @@ def test_pod_of_plan_answers(rundir, world, confine):
         except subprocess.TimeoutExpired:
             os.killpg(agent.pid, signal.SIGKILL)
             raise
-    assert json.loads(answer)["networks"]["lan"]["result"] == "good"
+    (pool,) = json.loads(answer)["node"]["pools"]
+    assert (pool["name"], pool["verdict"]["result"]) == ("lan", "good")

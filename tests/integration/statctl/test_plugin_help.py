@@ -92,9 +92,9 @@ def plugin_in(directory, system="debian"):
     return plugin
 
 
-@shells.each_system
+@pytest.fixture
 def plugin(request, tmp_path):
-    return plugin_in(tmp_path, request.param)
+    return plugin_in(tmp_path, getattr(request, "param", "debian"))
 
 
 def test_overview_begins_with_daily_use_and_has_all_commands():
@@ -105,6 +105,7 @@ def test_overview_begins_with_daily_use_and_has_all_commands():
     assert len(help_of().splitlines()) <= 24
 
 
+@shells.on_each_system
 def test_help_needs_no_cluster(plugin):
     for words in "devices --help", "-h devices", "help devices", "--node=a devices eth1 -h":
         done, calls = plugin(*words.split())

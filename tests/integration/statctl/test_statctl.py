@@ -146,6 +146,9 @@ def fake(rundir):
 
 
 def row(device, **more):
+    more.setdefault("State", "attached" if "SandboxID" in more else "prepared")
+    if "Problem" in more:
+        more["Problems"] = [{"kind": "failed", "message": more["Problem"]}]
     return {"DeviceName": device, "Manager": "dummy", "PreparedDevice": {}, "LogicalPool": "fast-net",
             "PodUID": "0e5d2a46-0000-4000-8000-000000000001", "ClaimUID": "uid-1", "Config": {}, "ShareID": "",
             "ConsumedCapacity": None, "ClaimNamespace": "default", "ClaimName": "claim-of-a-pod-5xk7p", **more}
@@ -222,7 +225,7 @@ class Front:
 
     def __init__(self, netclaim, role):
         self.peer = mprpc.connect(netclaim.runtime_dir / "front.sock")
-        self.peer.call("front.hello", {"role": role, "version": "0"})
+        self.peer.call("front.hello", {"role": role, "version": mprpc.VERSION})
 
     def report(self, state, detail=None):
         self.peer.notify("front.state", {"state": state, "detail": detail})
@@ -232,7 +235,7 @@ def serve(setting):
     """Everything that a pod needs."""
     setting.complete()
     manager = mprpc.connect(setting.netclaim.runtime_dir / "manager.sock")
-    manager.call("manager.hello", {"type": "netns", "version": "0"})
+    manager.call("manager.hello", {"type": "netns", "version": mprpc.VERSION})
     draplugind = Front(setting.netclaim, "draplugind")
     draplugind.report("registered")
     return draplugind
@@ -352,7 +355,7 @@ def test_notes_of_managers(setting):
     setting.netclaim.wait_peer("dmgr-rxqueue", "missing")
     assert setting.netclaim.status()["notes"] == ["dmgr-dummy: the fourth"]
     restarted = mprpc.connect(setting.netclaim.runtime_dir / "manager.sock")  # before the end of the old one is seen
-    restarted.call("manager.hello", {"type": "dummy", "version": "0"})
+    restarted.call("manager.hello", {"type": "dummy", "version": mprpc.VERSION})
     assert setting.netclaim.status()["notes"] == []
     restarted.close()
 
@@ -360,7 +363,7 @@ def test_notes_of_managers(setting):
 def test_what_the_kernel_leaves_open(setting):
     """Each process says it of itself; those that say the same stand together."""
     setting.complete()
-    said = {"version": "0", "leftOpen": "windows"}
+    said = {"version": mprpc.VERSION, "leftOpen": "windows"}
     for name, method, who in (("manager.sock", "manager.hello", {"type": "netns"}),
                               ("front.sock", "front.hello", {"role": "draplugind"})):
         mprpc.connect(setting.netclaim.runtime_dir / name).call(method, {**who, **said})
@@ -459,13 +462,7 @@ def test_allocations(setting):
     *(({"State": state}, state, None) for state in ("held", "preparing", "prepared", "releasing")),
     *(({"State": state, "SandboxID": "box-1", "PodIfName": "net1", "Problem": "it hangs"}, state, "it hangs")
       for state in ("attaching", "attached", "detaching")),
-    # of a statd of release 0.2.0
-    ({"Unfinished": True}, "preparing", None),
-    ({"Unfinished": True, "Problem": "no way to free it"}, "preparing", "no way to free it"),
-    ({}, "prepared", None),
-    ({"SandboxID": "box-1", "PodIfName": "net1", "Problem": "it is being attached"}, "attaching", None),
-    ({"SandboxID": "box-1", "PodIfName": "net1"}, "attached", None),
-    ({"SandboxID": "box-1", "PodIfName": "net1", "Problem": "no route"}, "attaching", "no route"),
+    ({"State": "preparing", "Problem": "no way to free it"}, "preparing", "no way to free it"),
 ])
 def test_state(fake, statctl, more, state, problem):
     """The same in every view. What is on its way is no problem."""
@@ -552,7 +549,7 @@ def test_faults(fake, statctl):
     faults = [{"fault": "no-carrier", "message": "port ens1f0 has no carrier", "effect": "NoExecute",
                "since": int(time.time() * 1000) - 300000},
               {"fault": "not-clean", "message": "device vf: it is stuck", "effect": "NoSchedule", "since": 1}]
-    held = row("vf", Unfinished=True, Problem="device vf: it is stuck")
+    held = row("vf", State="releasing", Problem="device vf: it is stuck")
     fake.methods["table.list"] = rows(devices("vf", Faults=faults), [held])
     fake.methods["status"] = lambda *_: STATUS
     fake.methods["history"] = lambda *_: {"entries": []}
@@ -566,7 +563,7 @@ def test_faults(fake, statctl):
 
 def test_device_of_a_claim_that_is_not_in_the_inventory(fake, statctl):
     """A port, for example, that no pool offers any more."""
-    fake.methods["table.list"] = rows(devices("dummy0"), [row("vf", NotClean="it is stuck")])
+    fake.methods["table.list"] = rows(devices("dummy0"), [row("vf", Problems=[{"kind": "not-clean", "message": "it is stuck"}])])
     fake.methods["status"] = lambda *_: STATUS
     fake.methods["history"] = lambda *_: {"entries": []}
     told = statctl.ok("explain", "vf")
@@ -588,7 +585,7 @@ def test_yaml(fake, statctl):
 def test_states_of_shares(fake, statctl):
     """The two states that last are always counted, the others where there are any."""
     attached = {"SandboxID": "box-1", "PodIfName": "net1"}
-    more = [attached, attached, {}, {**attached, "Problem": "it is being attached"}, {"Unfinished": True}]
+    more = [attached, attached, {}, {**attached, "State": "attaching"}, {"State": "preparing"}]
 
     def shown(count):
         shares = [row("eth0", ShareID=f"share-{n}", **more[n]) for n in range(count)]

@@ -83,6 +83,34 @@ def test_breakages_are_reported_until_their_cure(node):
     check_reports(node, (*breakages.NINE, *OTHERS))
 
 
+def restart_statd(node):
+    node.restart("statd")
+    for use in node.uses():
+        use.attach()  # as nrihookd does
+
+
+def times_of_problems(node):
+    rows = node.rows()
+    return {(r["PodName"], p["kind"]): p["since"] for r in rows for p in r.get("Problems", ())}
+
+
+def test_problems_keep_their_times_over_a_restart_and_end_without_statd(node):
+    kinds = [kind for kind in breakages.NINE if kind is not breakages.DeletedParent]
+    made = start(node, kinds, INTERVAL)
+    wanted = let_happen(made)
+    node.wait_problems(wanted)
+    node.wait_status_written()
+    before = times_of_problems(node)
+    restart_statd(node)
+    node.wait_problems(wanted)
+    assert times_of_problems(node).items() >= before.items()
+    node.kill("statd")
+    cure(made)
+    restart_statd(node)
+    node.wait_problems({}, 30)
+    check_cured(node, made)
+
+
 @pytest.mark.in_vm
 @pytest.mark.second_tier("the watch")
 def test_breakages_of_ipvlan(node):
