@@ -38,12 +38,6 @@ class Part:
     summary: str
     lanes: list[list[tuple]]
     needs: tuple[str, ...] = ()  # keys of suites.FETCHED
-    # Whether inotify sees all that it reads of documents and test files: result_cache.py. It does
-    # not if a test reads them from git, through an overlay, or in a file that make has built.
-    is_watched: bool = False
-
-
-Watched = functools.partial(Part, is_watched=True)
 
 
 def suite(name, function, build=BUILD, **options):
@@ -81,8 +75,8 @@ PARTS = {
         [integration("integration-rest", NO_WALKS)],
         NODE,
     ),
-    "walks": Watched("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
-    "programs": Watched(
+    "walks": Part("random events, attacks and crashes", [integration("walks", WALKS)], NODE),
+    "programs": Part(
         "real programs in pods of the CNI plugins and of netclaim, also in the VM",
         [
             [
@@ -92,25 +86,25 @@ PARTS = {
         ],
         ("programs", "vm"),
     ),
-    "watch": Watched(
+    "watch": Part(
         "breakages with default settings, a real Prometheus, 1,000 rounds of healthy networks",
         [[suite("watch", suites.integration, select=[*REST, NO_SENDERS], directories=[WATCH])]],
         ("programs",),
     ),
-    "many-pods": Watched(
+    "many-pods": Part(
         "250 pods behind a router that limits ARP, with and without the watch",
         [[suite("many-pods", suites.many_pods, directories=[SENDERS])]],
     ),
-    "vm-many-pods": Watched(
+    "vm-many-pods": Part(
         "the same pods in the VM, with the kernel's default limit of neighbor entries",
         [[suite("vm-many-pods", suites.vm_with_many_pods)]],
         ("vm",),
     ),
-    "plans": Watched(
+    "plans": Part(
         "a change of each field: planned, applied, and followed by a reboot",
         [[suite("plans", suites.integration, select=REST, directories=[PLANS])]],
     ),
-    "cluster": Watched(
+    "cluster": Part(
         "long tests with an API server; kills and waiting pods under real kubelets",
         [
             [suite("cluster-rest", suites.cluster, select=REST)],
@@ -118,12 +112,12 @@ PARTS = {
         ],
         CLUSTER,
     ),
-    "connections": Watched(
+    "connections": Part(
         "the table of connections: both modes of kube-proxy, rp_filter, other networks, IPv6",
         [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
         CLUSTER,
     ),
-    "annotation": Watched(
+    "annotation": Part(
         "Multus's annotation with the first Kubernetes that has mutating policies",
         [
             [
@@ -137,7 +131,7 @@ PARTS = {
         ],
         CLUSTER,
     ),
-    "cluster-oldest": Watched(
+    "cluster-oldest": Part(
         "all tests of tests/cluster with the oldest Kubernetes",
         [[suite("cluster-oldest", suites.cluster, version=OLDEST, workers=suites.WORKERS)]],
         CLUSTER,
@@ -147,13 +141,13 @@ PARTS = {
         for name, shard in shards("asan", 2)
     },
     **{
-        name: Watched(
+        name: Part(
             f"real VFs, bonds, ipvlan, DPDK and RDMA in the VM ({shard[2:]})",
             [[suite(name, suites.vm, select=[*REST, shard, NO_PROGRAMS])]],
         )
         for name, shard in shards("vm", 3)
     },
-    "kernels": Watched(
+    "kernels": Part(
         "no Landlock, no IPv6, an older kernel with many VFs, cgroups v2",
         [
             [
@@ -164,7 +158,7 @@ PARTS = {
             ]
         ],
     ),
-    "arm64": Watched(
+    "arm64": Part(
         "every daemon and real packets on an arm64 kernel with 16 KiB pages",
         [
             [
@@ -173,17 +167,17 @@ PARTS = {
             ]
         ],
     ),
-    "e2e-short": Watched(
+    "e2e-short": Part(
         "emulated adapters under a real kubelet",
         [[suite("e2e-short", suites.e2e)]],
         ("containerd", "vm", "clients"),
     ),
-    "e2e-queues": Watched(
+    "e2e-queues": Part(
         "leased receive queues under a real kubelet",
         [[suite("e2e-queues", suites.e2e, tests=suites.TESTS / "e2e/test_leased_queues.py")]],
         ("containerd", "vm", "clients"),
     ),
-    "compilers": Watched(
+    "compilers": Part(
         "unit tests of the release build and of arm64; fuzz seeds with clang",
         [
             [

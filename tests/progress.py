@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Results that one command of `make check` leaves for the next: `make test`, or a lane.
+"""Results that one command leaves for the next: those of `make test`, of a lane, or of a part.
 
 Results count only for the same source files. A failure is kept like any other result, so that
 the next command reports it.

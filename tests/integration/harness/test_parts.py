@@ -16,7 +16,7 @@ import parts
 import suites
 from procs import ROOT, Process, session_members, wait_for
 
-# tests/run in a small project, with parts whose only test is a line of shell. b is not watched.
+# tests/run in a small project, with parts whose only test is a line of shell.
 RUNNER = """
 import pathlib, runpy, sys
 directory = pathlib.Path(sys.argv.pop())
@@ -28,43 +28,22 @@ def suite(name, _build):
     outcome = {0: "passed", 77: "skipped", 78: "skipped"}.get(status, "failed")
     others = [run["Result"](name, "other", "passed")] if status == 78 else []
     return [run["Result"](name, name, outcome, is_unavailable=status == 78), *others]
-run["parts"].PARTS = {n: Part("", [[(n, suite, run["BUILD"])]], (), n != "b") for n in "abc"}
+run["parts"].PARTS = {n: Part("", [[(n, suite, run["BUILD"])]]) for n in "abc"}
 run["progress"].digest_of_sources = (directory / "sources").read_text
 run["tiers"].features = list
-suites.lint.ROOT, suites.BUILD = directory / "project", directory / "project/build"
-suites.ENVIRONMENT["PYTHONPYCACHEPREFIX"] = str(directory / "pycache")
 run.update(KEPT=directory / "kept", LANES=directory / "lanes")
 run["fill_cache"] = lambda _: [path.name for path in directory.glob("unreachable")]
 run["main"]()
 """
-PROJECT = """
-printf 'true' | tee a b c sources
-mkdir -p cache/vm bin project/build project/docs project/tests/x
-echo 1 >cache/vm/version
-{ echo '#!/bin/sh'; echo 'echo iproute2 1'; } >bin/dpkg-query
-cd project
-echo build >.gitignore
-touch build/statd main.c README.md docs/page.md tests/x/test_one.py
-chmod +x build/statd ../bin/dpkg-query
-git init
-git config user.name test
-git config user.email test@netclaim.invalid
-git add .
-git commit -m first
-"""
 
 
 class Checkout:
-    """The files a, b and c, beside the project, are the tests of the parts."""
+    """The files a, b and c are the tests of the parts."""
 
     def __init__(self, directory):
         self.directory, self.script = directory, RUNNER
-        self.shell(PROJECT)
+        self.write(**dict.fromkeys(("a", "b", "c", "sources"), "true"))
         self.env = os.environ | {"NETCLAIM_CACHE": str(directory / "cache")}
-        self.env["PATH"] = f"{directory}/bin:{self.env['PATH']}"
-
-    def shell(self, script):
-        subprocess.run(["sh", "-ec", script], cwd=self.directory, check=True, capture_output=True)
 
     def write(self, **tests):
         for name, text in tests.items():
@@ -88,42 +67,13 @@ def checkout(tmp_path):
     return Checkout(tmp_path)
 
 
-CHANGES = {
-    "nothing": ("touch project/main.c", ""),
-    "a page that no test reads": ("echo more >>project/README.md", "b"),
-    "a page that a test reads": ("echo more >>project/docs/page.md", "ab"),
-    "a test file": ("echo pass >>project/tests/x/test_one.py", "bc"),
-    "a source": ("echo more >>project/main.c", "abc"),
-    "a program": ("echo more >>project/build/statd", "abc"),
-    "a new page": ("touch project/docs/new.md", "abc"),
-    "a deleted page": ("rm project/README.md", "abc"),
-    "a mode": ("chmod +x project/main.c", "abc"),
-    "the commit": ("git -C project commit --allow-empty -m next", "b"),
-    "a package": ("sed -i 's/ 1/ 2/' bin/dpkg-query", "abc"),
-    "a further package": ("echo 'echo qemu 1' >>bin/dpkg-query", ""),
-    "the kernel of the VM": ("echo 2 >cache/vm/version", "abc"),
-}
-
-
-@pytest.mark.parametrize("change", CHANGES)
-def test_result_is_kept_until_an_input_changes(checkout, change):
-    script, expected = CHANGES[change]
-    imports = "cd project/tests/x; /usr/bin/python3 -c 'import test_one'"
-    checkout.write(a="cat project/docs/page.md", c=imports)
-    assert checkout.run("--part", "c") == "c"  # from now on Python opens only the bytecode
-    assert checkout.run("--part", "a", "b", "c") == "abc"
-    checkout.shell(script)
-    assert checkout.run() == expected
+def test_result_is_kept_until_a_source_changes(checkout):
+    assert checkout.run("--part", "a", "c") == "ac"
+    assert checkout.run() == "b"
+    assert "no source has changed: a, c" in checkout.done.stdout
     assert checkout.done.stdout.endswith("4 passed, 0 failed, 0 skipped\n")
-    kept = re.findall("no input has changed: (.*)", checkout.done.stdout)
-    assert "".join(kept) == ", ".join(name for name in "abc" if name not in expected)
-
-
-def test_variable_of_the_tests_is_an_input(checkout):
-    checkout.run()
-    checkout.env["NETCLAIM_FAULTS"] = "other"
+    checkout.write(sources="other")
     assert checkout.run() == "abc"
-    assert "changed since it passed: the environment" in checkout.done.stdout
 
 
 @pytest.mark.parametrize("status", [1, 77, 78], ids=["failed", "skipped", "partly unavailable"])
@@ -141,12 +91,11 @@ def test_part_that_lacks_a_download_runs_again(checkout):
     assert checkout.run() == checkout.run() == "abc"
 
 
-@pytest.mark.parametrize("file, expected", [("main.c", "bc"), ("README.md", "b")])
-def test_edit_during_the_run_counts_even_if_it_is_undone(checkout, file, expected):
-    checkout.write(b=f"echo more >project/{file}")
-    checkout.run()
-    checkout.shell(f": >project/{file}")
-    assert checkout.run() == expected
+def test_part_runs_again_after_an_edit_during_its_run(checkout):
+    checkout.write(b="echo other >sources")
+    checkout.run("--part", "a", "b")
+    checkout.write(b="true", sources="true")
+    assert checkout.run() == "bc"
 
 
 def test_interrupted_run_continues(checkout):
