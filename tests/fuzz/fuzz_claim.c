@@ -148,7 +148,7 @@ static void commit(struct tables *tables, const struct plan *plan)
 		struct err err = ERR_INIT;
 
 		plan_row(plan, &plan->items[i], &row);
-		row.unfinished = (struct rec_bool){0}; /* its manager has done it */
+		row.state.v = STATE_PREPARED; /* its manager has done it */
 		assert(table_insert(tables->allocations, &row, &err) == 0);
 	}
 }
