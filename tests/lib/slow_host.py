@@ -34,8 +34,9 @@ class SlowHost(contextlib.AbstractContextManager):
             if packet[6:8] == REQUEST and target == self.address != sender and self.delay_s:
                 reply = packet[:6] + REPLY + self.mac + self.address + mac + sender
                 arguments = reply, (UPLINK, ETH_P_ARP, 0, 0, mac)
-                self.timers.append(threading.Timer(self.delay_s, self.socket.sendto, arguments))
-                self.timers[-1].start()
+                timer = threading.Timer(self.delay_s, self.socket.sendto, arguments)
+                timer.start()  # first: a test may join it as soon as it is in the list
+                self.timers.append(timer)
 
     def __exit__(self, *_):
         self.stop.close()
