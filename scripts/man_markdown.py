@@ -12,7 +12,7 @@ import re
 import textwrap
 from collections.abc import Iterator
 
-from website import ROOT, anchor
+from links import ROOT, anchor
 
 BOLD = r"\*(?P<bold>(?:\\.|[^*\\])+)\*"
 # An underscore between two letters or digits is no markup.

@@ -22,10 +22,10 @@ deb=(debhelper)
 demo=(iproute2 iputils-ping util-linux python3-grpcio python3-msgpack)
 cluster=(procps iproute2 iptables nftables util-linux busybox-static openssl ca-certificates git python3-yaml)
 vm=(busybox-static kmod xz-utils cpio)
-site=(mandoc python3-markdown scdoc)
+site=(furo python3-myst-parser)
 integration=(ccache "${test_libraries[@]}" jq strace mandoc python3-pytest python3-pytest-xdist python3-jsonschema curl python3-h2
 	nghttp2-server systemd python3-prometheus-client zsh fish e2fsprogs skopeo ethtool containernetworking-plugins dnsmasq-base
-	apparmor python3-markdown original-awk time)
+	apparmor python3-markdown "${site[@]}" original-awk time)
 tests=("${integration[@]}" clang clang-tidy cppcheck shellcheck codespell lintian clang-format-19 python3-mypy python3-venv lua5.1)
 
 missing() {

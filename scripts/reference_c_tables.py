@@ -10,7 +10,7 @@ import re
 import sys
 
 from man_lists import Entry, ManList, marked_up, underlined
-from website import ROOT
+from links import ROOT
 
 TEXT = r'"(?:[^"\\]|\\.)*"'
 # a struct metric, or the arguments of metric_put_single(), which has no labels

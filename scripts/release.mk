@@ -61,7 +61,7 @@ deb:
 
 site:
 	scripts/packages.sh site
-	+$(MAKE) --no-print-directory mans
-	scripts/website.py build/site $(MANS:%=$(O)/man/%)
+	scripts/links.py
+	/usr/bin/python3 -m sphinx -E -W -j auto -c scripts/website -d build/site-doctrees . build/site
 
 .PHONY: deb deploy github-release image publish site

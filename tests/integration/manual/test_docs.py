@@ -136,7 +136,7 @@ def test_sign_tells_methods(room):
 
 def test_links():
     """In all pages, with their headings and the manual pages that they name."""
-    done = subprocess.run([ROOT / "scripts/website.py"], capture_output=True, text=True, check=False)
+    done = subprocess.run([ROOT / "scripts/links.py"], capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stderr
 
 
