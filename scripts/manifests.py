@@ -25,7 +25,7 @@ import join_plugin
 Schema = dict[str, Any]
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
-VERSION = (ROOT / "VERSION").read_text().strip()
+RELEASE = (ROOT / "VERSION").read_text().strip()
 GROUP, VERSION = "cilium.io", "v2alpha1"
 HEAD = """\
 # SPDX-License-Identifier: Apache-2.0
@@ -138,7 +138,7 @@ def definition(own: Schema, spec: Schema) -> Schema:
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{plural}.{GROUP}", "labels": {"app.kubernetes.io/version": VERSION}},
+        "metadata": {"name": f"{plural}.{GROUP}", "labels": {"app.kubernetes.io/version": RELEASE}},
         "spec": {"group": GROUP, "scope": "Cluster", "names": names, "versions": [version]},
     }
 

@@ -6,7 +6,7 @@ kind: CustomResourceDefinition
 metadata:
   name: ciliumnetworkdrivernodeconfigs.cilium.io
   labels:
-    app.kubernetes.io/version: v2alpha1
+    app.kubernetes.io/version: 0.8.0
 spec:
   group: cilium.io
   scope: Cluster
