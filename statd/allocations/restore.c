@@ -40,6 +40,8 @@ static void restore_end(struct statd *s);
 
 static void load_row(struct alloc_row *row)
 {
+	/* Only the statd that has set it knew which part to check. The watch finds what is still lacking. */
+	(void)problem_set(row, PROBLEM_ALTERED, NULL);
 	problems_show_failure(row);
 	if (!row->problem &&
 		(row->state.v == STATE_ATTACHING || row->state.v == STATE_DETACHING))
