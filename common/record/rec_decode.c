@@ -634,7 +634,7 @@ static int decode_member(const struct decoder *d, const struct mp_path *at,
 {
 	const struct mp_path here = {.up = at, .key = {f->name, strlen(f->name)}};
 
-	if (mp_type(value) != MP_NULL)
+	if (value && mp_type(value) != MP_NULL)
 		return decode_field(d, &here, f, value, member(rec, f));
 	return f->flags & REC_REQUIRED ? fail(d, &here, "is required") : 0;
 }

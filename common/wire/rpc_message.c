@@ -11,7 +11,7 @@
 
 static bool is_in_range(const msgpack_object *v, int64_t max)
 {
-	return mp_type(v) == MP_INT && v->via.i64 >= 0 && v->via.i64 <= max;
+	return v && mp_type(v) == MP_INT && v->via.i64 >= 0 && v->via.i64 <= max;
 }
 
 /* Name and params: a map, which may be left out, and perhaps one about the call. */
