@@ -18,10 +18,10 @@ from collections.abc import Callable, Iterator
 import chart_values
 import reference_c_tables
 import reference_options
+from links import ROOT, anchor
 from man_lists import Entry, ManList, lists_in, with_lists
 from man_markdown import Converter, page_as_markdown
 from reference_fields import Fields
-from links import ROOT, anchor
 
 NOTICE = '<!-- Do not edit: "make manifests" writes this file from {}. -->\n\n'
 # The file, its title and first paragraph, and how the commands of its lists begin. A list is in

@@ -9,8 +9,8 @@ take each text from the comment above a member of the enumeration, because no pr
 import re
 import sys
 
-from man_lists import Entry, ManList, marked_up, underlined
 from links import ROOT
+from man_lists import Entry, ManList, marked_up, underlined
 
 TEXT = r'"(?:[^"\\]|\\.)*"'
 # a struct metric, or the arguments of metric_put_single(), which has no labels

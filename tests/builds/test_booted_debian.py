@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Five services on Debian 12 and 13 with the package, through boots and an update.
 
-NETCLAIM_SEED chooses other boots. NETCLAIM_PACKAGE=0.6.0 boots the package of that release.
+NETCLAIM_SEED chooses other boots. NETCLAIM_PACKAGE=0.7.0 boots the package of that release.
 """
 
 import contextlib

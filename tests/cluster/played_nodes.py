@@ -56,7 +56,7 @@ class Machine:
     links: tuple
     is_reachable: bool = True
     lack: str = ""  # beside networks
-    lack_codes: tuple = ()  # which release 0.5.0 does not report
+    lack_codes: tuple = ()
     once_offered: dict = dataclasses.field(default_factory=dict)  # what marks a network as lost
     spec: dict = dataclasses.field(default_factory=dict)  # that it runs
     routers: tuple | None = None  # the gateways that answer its pods; None: all

@@ -62,6 +62,8 @@ class Node(nc.Netclaim):
     def __init__(self, procs, rundir, pools):
         super().__init__(procs, rundir, configuration(pools))
         self.start_statd()
+        self.start_netnsd()  # for the namespace in which an address is probed
+        self.wait_peer("netnsd", "connected")
         self.manager = nc.MockManager(self, "sr-iov", [nc.dedicated(p["name"]) for p in pools])
         self.start_draplugind()
         self.plugin = self.kubelet()

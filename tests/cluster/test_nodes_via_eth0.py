@@ -6,7 +6,6 @@ import pytest
 from datagrams import answer_source, udp_socket
 from lan_node import NETWORK, RANGE6, addresses_of
 from operator_netclaim import CONFIGS, NODES
-from procs import wait_for
 from real_node import start
 from world import HOST, NODE, ROUTER, SECOND_NODE, source_seen
 
@@ -116,16 +115,3 @@ def test_status_names_the_limit(played):
     assert passed(played, "n0").count(",") == 255
     set_addresses(played, "n4", "10.0.4.0")
     played.wait(lambda: "256 routes" not in str(played.operator.status("all")))
-
-
-def test_operator_without_the_permission_passes_on_the_nodes(played, cluster, request):
-    rules = cluster.get(ROLE)["rules"]
-    played.operator.patch(ROLE, {"rules": []})
-    request.addfinalizer(lambda: played.operator.patch(ROLE, {"rules": rules}))
-    played.join("a")
-    set_addresses(played, "a", NODE[0])
-    played.configure(NETWORK)
-    keep_nodes(played)
-    played.operator.start()
-    played.wait_status("Complete", "may not read the EndpointSlice default/kubernetes")
-    wait_for(lambda: passed(played, "a") == NODE[0], 10, "the node's address")

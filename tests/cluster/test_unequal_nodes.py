@@ -91,18 +91,6 @@ def test_lack_is_known_by_its_code_and_not_by_its_words(played):
     played.wait_status("node a is applying", "has 3 functions")
 
 
-def test_lack_that_release_0_5_reported_in_other_words(played):
-    old = played.join("a")
-    old.lack = "address pool lan: the reconciler"
-    start(played, LAN, nodes="b")
-    played.wait_status("node a has an older problem")
-    old.is_reachable = False
-    played.configure(LAN, STORAGE)
-    played.wait(lambda: "storage" in str(played.cluster.get(f"{NODES}/a")["spec"]))
-    old.is_reachable, old.lack = True, "network lan: the reconciler"
-    played.wait_status("node a has an older problem", "network lan: the reconciler")
-
-
 def test_larger_range_reaches_nodes_behind_a_stopped_rollout(played):
     start(played, LAN)
     played.wait_status("Complete", '"applied": 2')

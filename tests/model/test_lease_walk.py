@@ -171,7 +171,7 @@ class Walk:
             *(f"{name} has the address of another host" for name in self.conflicts()),
             *(f"{name} has ended, and has a lease" for name in holders),
             *(
-                f"{row['PodName']}: {row['Note']}"
+                f"{row['PodName']}: {nc.note(row)}"
                 for row in self.node.rows()
                 if nc.has_problem(row, "no-lease")
             ),
