@@ -139,7 +139,7 @@ pc-cflags = $(shell $(PKG_CONFIG) --cflags $(1) 2>/dev/null)
 pc-libs = $(shell $(PKG_CONFIG) --libs $(1) 2>/dev/null)
 
 PKGS_ALL := libuv libnghttp2 jansson yaml-0.1 libnl-route-3.0 libnl-genl-3.0 libcap-ng \
-	libseccomp libcurl libcares libnftnl libsodium libcrypto libmicrohttpd $(MSGPACK)
+	libseccomp libcurl libcares libnftnl libsodium libcrypto $(MSGPACK)
 # no warnings for headers of libraries
 PC_CFLAGS := $(patsubst -I%,-isystem %,$(call pc-cflags,$(PKGS_ALL)))
 # NANOPB is a directory with the source of nanopb, for a distribution whose library lacks PB_ENABLE_MALLOC.
@@ -197,7 +197,6 @@ SHARED_operatord := config
 SHARED_statctl := example plan claims addresses slices tables config
 
 LIBS_base := $(call pc-libs,libuv libcap-ng libseccomp libsodium) -lunistring
-LIBS_metrics := $(call pc-libs,libmicrohttpd)
 LIBS_record := $(call pc-libs,jansson $(MSGPACK))
 LIBS_netdev := $(call pc-libs,libnl-route-3.0 libnl-genl-3.0)
 LIBS_kube := $(call pc-libs,yaml-0.1 libcurl libcares libcrypto) $(PB_LIBS)

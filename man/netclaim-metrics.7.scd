@@ -299,7 +299,7 @@ The metrics contain no secrets, but they show how many devices and claims the no
 whose network fails. With *--metrics-traffic* they also show the name and the traffic of every pod with a device, in all
 namespaces. Every client that can connect can read the metrics. A client cannot read anything
 else, and cannot change anything. statd accepts at most 16 connections at a time, closes each
-after 10 seconds of silence, and accepts requests of up to 8 KiB.
+after 10 seconds, and accepts requests of at most 8 KiB.
 
 A pod can usually connect to every address of its node. To admit only your monitoring system,
 use an address that pods cannot reach, for example:

@@ -15,7 +15,7 @@ set -euo pipefail
 
 libraries=(libc6-dev libuv1-dev libnghttp2-dev libnanopb-dev libjansson-dev libyaml-dev libcurl4-openssl-dev libc-ares-dev
 	libnl-3-dev libnl-genl-3-dev libnl-route-3-dev libnftnl-dev libmnl-dev libcap-ng-dev libseccomp-dev uthash-dev
-	libmicrohttpd-dev libsodium-dev libssl-dev libunistring-dev)
+	libsodium-dev libssl-dev libunistring-dev)
 test_libraries=(check libsubunit-dev)
 build=(gcc make pkg-config nanopb protobuf-compiler python3 python3-protobuf scdoc "${libraries[@]}")
 deb=(debhelper)

@@ -33,6 +33,7 @@ WRAP_link_routes := $(call wrap,nl_route_find nl_route_add nl_route_prepend nl_r
 WRAP_nl := $(call wrap,now_ms)
 WRAP_nl_vf := $(call wrap,nl_talk)
 WRAP_node_net := $(call wrap,node_addresses_list node_addresses_drain)
+WRAP_http := $(call wrap,uv_timer_start)
 WRAP_rpc_client := $(call wrap,uv_timer_start uv_now)
 WRAP_rpc_conn := $(call wrap,uv_timer_start)
 WRAP_port := $(call wrap,nl_vf_get nl_vf_set_vlan nl_vf_set_number nl_vf_set_mac)

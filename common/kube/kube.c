@@ -480,8 +480,7 @@ const struct kube_counts *kube_counts(const struct kube *kube)
 }
 
 /* libcurl loads GnuTLS for protocols that are not used here (LDAP, RTMP), and its constructor would fill 120 KiB of the heap.
- * This is GNUTLS_SKIP_GLOBAL_INIT of gnutls/gnutls.h. A libcurl that uses GnuTLS itself initialises it in curl_global_init(),
- * and libmicrohttpd does in its constructor. */
+ * This is GNUTLS_SKIP_GLOBAL_INIT of gnutls/gnutls.h. A libcurl that uses GnuTLS itself initialises it in curl_global_init(). */
 int _gnutls_global_init_skip(void);
 
 int _gnutls_global_init_skip(void)

@@ -1,10 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* libmicrohttpd without a thread or a listening socket: the loop watches its epoll descriptor, and accepts for it. */
+/* Not libmicrohttpd: its constructor initialises GnuTLS, which takes 128 KiB of the heap even if nobody asks for metrics. */
+/*
+ * A connection:
+ *
+ *	READ request ─▶ WAIT for its page ─▶ WRITE answer ─▶ shut down ─▶ DRAIN until the client closes
+ *
+ * Closing a socket with unread data resets the connection, and then the client may lose the
+ * answer. So what the client still sends is read and discarded, up to a limit.
+ */
 #include "common/metrics/http.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
-#include <microhttpd.h>
 #include <netinet/in.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -13,91 +20,103 @@
 #include "common/base/listener.h"
 #include "common/wire/rpc.h"
 
-#define IDLE_S      10u
+#define DEADLINE_MS 10000
+#define MAX_DRAINED (64u << 10)
 #define UNIX_PREFIX "unix:"
+
+enum conn_state { CONN_READ, CONN_WAIT, CONN_WRITE, CONN_DRAIN };
 
 struct http_conn {
 	struct http_conn *prev, *next;
-	struct MHD_Connection *connection;
-	const struct http_page *awaited; /* it is suspended meanwhile */
-	struct MHD_Response *response;   /* of that page */
-	bool is_evicted;
+	struct http_server *server;
+	uv_poll_t poll;
+	uv_timer_t deadline;
+	int open_handles;
+	int fd;
+	enum conn_state state;
+	size_t n_in; /* bytes of the request; while draining, discarded bytes */
+	const struct http_page *page; /* that it waits for */
+	struct buf out;
+	size_t written;
+	char in[HTTP_MAX_REQUEST];
 };
 
 struct http_server {
-	struct MHD_Daemon *daemon;
+	uv_loop_t *loop;
 	struct listener *listener;
-	uv_poll_t poll;
-	uv_timer_t timer;
-	uv_idle_t again; /* a timer of 0 ms could keep the loop from its other work */
-	int open_handles;
 	const struct http_page *pages;
 	void *ctx;
 	struct http_conn *conns; /* the oldest first */
+	size_t n_conns;
 };
 
-/* --- the loop ----------------------------------------------------------------------------- */
+static void on_event(uv_poll_t *poll, int status, int events);
 
-static void run(struct http_server *s);
+/* --- the end of a connection -------------------------------------------------------------- */
 
-static void on_timer(uv_timer_t *timer)
+static void on_handle_closed(uv_handle_t *handle)
 {
-	run(timer->data);
-}
+	struct http_conn *c = handle->data;
 
-static void on_again(uv_idle_t *again)
-{
-	run(again->data);
-}
-
-static void on_event(uv_poll_t *poll, int status UNUSED, int events UNUSED)
-{
-	run(poll->data);
-}
-
-static void run(struct http_server *s)
-{
-	MHD_UNSIGNED_LONG_LONG timeout_ms;
-
-	(void)uv_timer_stop(&s->timer);
-	(void)uv_idle_stop(&s->again);
-	(void)MHD_run(s->daemon);
-	if (MHD_get_timeout(s->daemon, &timeout_ms) != MHD_YES)
+	if (--c->open_handles > 0)
 		return;
-	if (timeout_ms == 0)
-		(void)uv_idle_start(&s->again, on_again);
-	else
-		(void)uv_timer_start(&s->timer, on_timer, timeout_ms, 0);
+	buf_fini(&c->out);
+	free(c);
 }
 
-/* --- answers ------------------------------------------------------------------------------ */
-
-static struct MHD_Response *response_of(const char *content_type, char *body, size_t len)
+static void conn_close(struct http_conn *c)
 {
-	struct MHD_Response *response = MHD_create_response_from_buffer(len, body, MHD_RESPMEM_MUST_COPY);
-
-	if (!response)
-		out_of_memory();
-	(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, content_type);
-	(void)MHD_add_response_header(response, MHD_HTTP_HEADER_CONNECTION, "close");
-	return response;
+	DL_DELETE(c->server->conns, c);
+	c->server->n_conns--;
+	(void)uv_poll_stop(&c->poll);
+	close_fd(&c->fd);
+	uv_close((uv_handle_t *)&c->poll, on_handle_closed);
+	uv_close((uv_handle_t *)&c->deadline, on_handle_closed);
 }
 
-static enum MHD_Result respond(struct MHD_Connection *connection, unsigned status, struct MHD_Response *response)
+static void on_deadline(uv_timer_t *timer)
 {
-	const enum MHD_Result result = MHD_queue_response(connection, status, response);
-
-	MHD_destroy_response(response);
-	return result;
+	conn_close(timer->data);
 }
 
-static enum MHD_Result refuse(struct MHD_Connection *connection, unsigned status)
-{
-	cleanup_free char *text = xasprintf("%s\n", MHD_get_reason_phrase_for(status));
-	struct MHD_Response *response = response_of("text/plain", text, strlen(text));
+/* --- the answer --------------------------------------------------------------------------- */
 
-	(void)MHD_add_response_header(response, MHD_HTTP_HEADER_ALLOW, MHD_HTTP_METHOD_GET);
-	return respond(connection, status, response);
+static const char *reason_of(int status)
+{
+	switch (status) {
+	case 200: return "OK";
+	case 404: return "Not Found";
+	case 405: return "Method Not Allowed";
+	case 431: return "Request Header Fields Too Large";
+	default: return "Bad Request";
+	}
+}
+
+static const struct http_page *find_page(
+	const struct http_server *s, const char *path, size_t len)
+{
+	for (const struct http_page *p = s->pages; p->path; p++)
+		if (strlen(p->path) == len && memcmp(p->path, path, len) == 0)
+			return p;
+	return NULL;
+}
+
+static void begin_answer(struct http_conn *c, int status, const char *content_type, const struct buf *body)
+{
+	buf_printf(&c->out,
+		"HTTP/1.1 %d %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\n%sConnection: close\r\n\r\n",
+		status, reason_of(status), content_type, body->len, status == 405 ? "Allow: GET\r\n" : "");
+	buf_put(&c->out, body->data, body->len);
+	c->state = CONN_WRITE;
+	(void)uv_poll_start(&c->poll, UV_WRITABLE, on_event);
+}
+
+static void refuse(struct http_conn *c, int status)
+{
+	cleanup_buf struct buf body = BUF_INIT;
+
+	buf_printf(&body, "%s\n", reason_of(status));
+	begin_answer(c, status, "text/plain", &body);
 }
 
 void http_server_answer(struct http_server *s, const struct http_page *page)
@@ -106,84 +125,115 @@ void http_server_answer(struct http_server *s, const struct http_page *page)
 	bool is_written = false;
 
 	for (struct http_conn *c = s->conns; c; c = c->next) {
-		if (c->awaited != page)
+		if (c->state != CONN_WAIT || c->page != page)
 			continue;
 		if (!is_written)
 			page->write(s->ctx, &body);
 		is_written = true;
-		c->awaited = NULL;
-		c->response = response_of(page->content_type, body.data, body.len);
-		MHD_resume_connection(c->connection);
+		begin_answer(c, 200, page->content_type, &body);
 	}
-	(void)uv_idle_start(&s->again, on_again); /* MHD_get_timeout() does not count resumed connections */
 }
 
-/* It is called again when the connection is resumed. */
-static enum MHD_Result on_request(void *ctx, struct MHD_Connection *connection, const char *path, const char *method,
-	const char *version UNUSED, const char *upload UNUSED, size_t *upload_size UNUSED, void **request UNUSED)
+static void write_more(struct http_conn *c)
 {
-	struct http_server *s = ctx;
-	struct http_conn *c = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-	const struct http_page *page = s->pages;
+	const ssize_t n = send(
+		c->fd, c->out.data + c->written, c->out.len - c->written, MSG_NOSIGNAL);
 
-	if (c->response)
-		return respond(connection, MHD_HTTP_OK, take_ptr(c->response));
-	if (strcmp(method, MHD_HTTP_METHOD_GET) != 0)
-		return refuse(connection, MHD_HTTP_METHOD_NOT_ALLOWED);
-	while (page->path && strcmp(page->path, path) != 0)
-		page++;
-	if (!page->path)
-		return refuse(connection, MHD_HTTP_NOT_FOUND);
-	c->awaited = page;
-	MHD_suspend_connection(connection);
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return;
+	if (n < 0) {
+		conn_close(c);
+		return;
+	}
+	c->written += (size_t)n;
+	if (c->written < c->out.len)
+		return;
+	buf_fini(&c->out);
+	(void)shutdown(c->fd, SHUT_WR);
+	c->state = CONN_DRAIN;
+	c->n_in = 0;
+	(void)uv_poll_start(&c->poll, UV_READABLE, on_event);
+}
+
+/* --- the request -------------------------------------------------------------------------- */
+
+static void read_more(struct http_conn *c)
+{
+	const ssize_t n = recv(c->fd, c->in + c->n_in, sizeof(c->in) - c->n_in, 0);
+	const struct http_page *page = NULL;
+	const char *path;
+	size_t len;
+	int status;
+
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return;
+	if (n <= 0) {
+		conn_close(c);
+		return;
+	}
+	c->n_in += (size_t)n;
+	status = http_request_read(c->in, c->n_in, &path, &len);
+	if (status == 0)
+		return;
+	if (status == 200 && !(page = find_page(c->server, path, len)))
+		status = 404;
+	if (!page) {
+		refuse(c, status);
+		return;
+	}
+	c->state = CONN_WAIT;
+	c->page = page;
+	(void)uv_poll_stop(&c->poll);
 	if (page->collect)
-		page->collect(s->ctx);
+		page->collect(c->server->ctx);
 	else
-		http_server_answer(s, page);
-	return MHD_YES;
+		http_server_answer(c->server, page);
 }
 
-/* --- connections -------------------------------------------------------------------------- */
-
-static void on_connection(void *ctx, struct MHD_Connection *connection, void **own, enum MHD_ConnectionNotificationCode code)
+static void drain(struct http_conn *c)
 {
-	struct http_server *s = ctx;
-	struct http_conn *c = *own;
+	const ssize_t n = recv(c->fd, c->in, sizeof(c->in), 0);
 
-	if (code == MHD_CONNECTION_NOTIFY_STARTED) {
-		*own = c = NEW(struct http_conn, .connection = connection);
-		DL_APPEND(s->conns, c);
+	if (n < 0 && (errno == EAGAIN || errno == EINTR))
+		return;
+	if (n > 0)
+		c->n_in += (size_t)n;
+	if (n <= 0 || c->n_in > MAX_DRAINED)
+		conn_close(c);
+}
+
+static void on_event(uv_poll_t *poll, int status, int events UNUSED)
+{
+	struct http_conn *c = poll->data;
+
+	if (status < 0) {
+		conn_close(c);
 		return;
 	}
-	DL_DELETE(s->conns, c);
-	if (c->response)
-		MHD_destroy_response(c->response);
-	free(c);
-}
-
-/* At its own limit libmicrohttpd refuses new clients, so idle ones could keep the kubelet's probes out. */
-static void make_room(struct http_server *s)
-{
-	struct http_conn *oldest = NULL;
-	size_t n = 0;
-
-	for (struct http_conn *c = s->conns; c; c = c->next)
-		if (!c->is_evicted && n++ == 0)
-			oldest = c;
-	if (n < HTTP_MAX_CONNS)
-		return;
-	oldest->is_evicted = true;
-	(void)shutdown(MHD_get_connection_info(oldest->connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd, SHUT_RDWR);
+	switch (c->state) {
+	case CONN_READ: read_more(c); break;
+	case CONN_WAIT: break;
+	case CONN_WRITE: write_more(c); break;
+	case CONN_DRAIN: drain(c); break;
+	}
 }
 
 static void on_accepted(void *ctx, int *fd)
 {
-	const struct sockaddr anyone = {.sa_family = AF_UNIX}; /* no limit depends on the address */
 	struct http_server *s = ctx;
+	struct http_conn *c = NEW(struct http_conn, .server = s, .open_handles = 2);
 
-	make_room(s);
-	(void)MHD_add_connection(s->daemon, take_fd(fd), &anyone, sizeof(anyone));
-	run(s);
+	if (s->n_conns == HTTP_MAX_CONNS)
+		conn_close(s->conns);
+	c->fd = take_fd(fd);
+	c->poll.data = c->deadline.data = c;
+	if (uv_poll_init(s->loop, &c->poll, c->fd) < 0)
+		out_of_memory();
+	(void)uv_timer_init(s->loop, &c->deadline);
+	DL_APPEND(s->conns, c);
+	s->n_conns++;
+	(void)uv_timer_start(&c->deadline, on_deadline, DEADLINE_MS, 0);
+	(void)uv_poll_start(&c->poll, UV_READABLE, on_event);
 }
 
 /* --- the server --------------------------------------------------------------------------- */
@@ -191,42 +241,21 @@ static void on_accepted(void *ctx, int *fd)
 struct http_server *http_server_new(
 	uv_loop_t *loop, int *fd, const struct http_page *pages, void *ctx)
 {
-	struct http_server *s = NEW(struct http_server, .pages = pages, .ctx = ctx, .open_handles = 3);
+	struct http_server *s = NEW(struct http_server,
+		.loop = loop, .pages = pages, .ctx = ctx);
 
-	s->daemon = MHD_start_daemon(MHD_USE_EPOLL | MHD_USE_NO_LISTEN_SOCKET | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_request, s,
-		MHD_OPTION_NOTIFY_CONNECTION, on_connection, s, MHD_OPTION_CONNECTION_TIMEOUT, IDLE_S,
-		MHD_OPTION_CONNECTION_LIMIT, 4u * HTTP_MAX_CONNS, /* an evicted one stays until its page is there */
-		MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)HTTP_MAX_REQUEST, MHD_OPTION_END);
-	if (!s->daemon || uv_poll_init(loop, &s->poll, MHD_get_daemon_info(s->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd) < 0)
-		out_of_memory();
-	(void)uv_timer_init(loop, &s->timer);
-	(void)uv_idle_init(loop, &s->again);
-	s->poll.data = s->timer.data = s->again.data = s;
-	(void)uv_poll_start(&s->poll, UV_READABLE, on_event);
 	s->listener = listener_new(loop, fd, "metrics", on_accepted, s);
 	return s;
-}
-
-static void on_handle_closed(uv_handle_t *handle)
-{
-	struct http_server *s = handle->data;
-
-	if (--s->open_handles == 0)
-		free(s);
 }
 
 void http_server_free(struct http_server *s)
 {
 	if (!s)
 		return;
+	while (s->conns)
+		conn_close(s->conns);
 	listener_free(s->listener);
-	uv_close((uv_handle_t *)&s->poll, on_handle_closed);
-	uv_close((uv_handle_t *)&s->timer, on_handle_closed);
-	uv_close((uv_handle_t *)&s->again, on_handle_closed);
-	for (struct http_conn *c = s->conns; c; c = c->next)
-		if (c->awaited) /* libmicrohttpd aborts if it is stopped with a suspended connection */
-			MHD_resume_connection(c->connection);
-	MHD_stop_daemon(s->daemon);
+	free(s);
 }
 
 /* --- listening ---------------------------------------------------------------------------- */

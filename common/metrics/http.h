@@ -4,9 +4,11 @@
 /*
  * Answers GET requests for a few pages with HTTP/1.1 (RFC 9112), for a monitoring system.
  *
- * A connection has HTTP_MAX_REQUEST bytes of memory for its request. It is closed after one answer,
- * or after 10 s of silence. If there are HTTP_MAX_CONNS and another client connects, the oldest
- * one is closed: a client that only holds connections open cannot exclude the others.
+ * A client sends a request line and a header, of at most HTTP_MAX_REQUEST bytes. It receives one
+ * answer, and the connection is closed. Header fields and bodies are ignored, so there is nothing
+ * in a request that could be read in two ways. A connection lasts at most 10 s. If there are
+ * HTTP_MAX_CONNS and another client connects, the oldest one is closed: a client that only holds
+ * connections open cannot exclude the others.
  */
 
 #include <uv.h>
@@ -14,7 +16,7 @@
 #include "common/base/err.h"
 #include "common/base/util.h"
 
-#define HTTP_MAX_REQUEST 16384
+#define HTTP_MAX_REQUEST 8192
 #define HTTP_MAX_CONNS   16
 
 struct http_page {
@@ -39,3 +41,10 @@ struct http_server *http_server_new(
 void http_server_answer(struct http_server *server, const struct http_page *page);
 /* Closes its connections. Handles on the loop close later by themselves. server may be NULL. */
 void http_server_free(struct http_server *server);
+
+/* --- http_request.c ----------------------------------------------------------------------- */
+
+/* Returns the status of the answer to a request of which these bytes have arrived, or 0 if more
+ * are needed. With 200, *ret_path has the path without its query, borrowed from data, and
+ * *ret_len its length. */
+int http_request_read(const char *data, size_t len, const char **ret_path, size_t *ret_len);

@@ -21,8 +21,7 @@ __attribute__((constructor)) static void begin(void)
 int clock_gettime(clockid_t id, struct timespec *now)
 {
 	int r = (int)syscall(SYS_clock_gettime, id, now);
-	if (jump) /* the constructors of other libraries run first */
-		now->tv_sec += jump[id != CLOCK_REALTIME && id != CLOCK_REALTIME_COARSE];
+	now->tv_sec += jump[id != CLOCK_REALTIME && id != CLOCK_REALTIME_COARSE];
 	return r;
 }
 time_t time(time_t *ret)

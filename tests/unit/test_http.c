@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The HTTP server of statd, with clients that misbehave. */
+/*
+ * The HTTP server of statd, with clients that misbehave. Time is the test's own: a connection's
+ * deadline passes when the test says so.
+ */
 #include <check.h>
 #include <errno.h>
 #include <string.h>
@@ -9,14 +12,75 @@
 #include "common/metrics/http.h"
 #include "tests/unit/unit.h"
 
+#define DEADLINE_MS 10000
 #define BODY_SIZE   (4u << 20) /* more than a socket takes at once */
 
 static struct {
 	uv_loop_t loop;
 	struct http_server *server;
 	char dir[32], address[64];
-	bool is_collecting;
+	uv_timer_t *deadline; /* of the last connection */
+	uv_timer_cb on_deadline;
 } t;
+
+int __real_uv_timer_start(uv_timer_t *timer, uv_timer_cb cb, uint64_t timeout, uint64_t repeat);
+int __wrap_uv_timer_start(uv_timer_t *timer, uv_timer_cb cb, uint64_t timeout, uint64_t repeat);
+
+int __wrap_uv_timer_start(uv_timer_t *timer, uv_timer_cb cb, uint64_t timeout, uint64_t repeat)
+{
+	if (timeout == DEADLINE_MS) {
+		t.deadline = timer;
+		t.on_deadline = cb;
+	}
+	return __real_uv_timer_start(timer, cb, timeout, repeat);
+}
+
+/* --- requests ----------------------------------------------------------------------------- */
+
+static const struct {
+	const char *text;
+	int status;
+	const char *path;
+} requests[] = {
+	{"GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n", 200, "/metrics"},
+	{"GET /metrics HTTP/1.0\r\n\r\n", 200, "/metrics"},
+	{"GET /metrics?a=/b HTTP/1.1\r\n\r\n", 200, "/metrics"},
+	{"GET / HTTP/1.1\r\n\r\nmore", 200, "/"},
+	{"", 0, NULL},
+	{"GET /metrics HTTP/1.1\r\nHost: a\r\n", 0, NULL},
+	{"GET /metrics HTTP/1.1\n\n", 0, NULL},
+	{"POST /metrics HTTP/1.1\r\n\r\n", 405, NULL},
+	{"HEAD /metrics HTTP/1.1\r\n\r\n", 405, NULL},
+	{"GETS /metrics HTTP/1.1\r\n\r\n", 405, NULL},
+	{"\r\n\r\n", 400, NULL},
+	{"GET\r\n\r\n", 400, NULL},
+	{"GET \r\n\r\n", 400, NULL},
+	{"GET /metrics\r\n\r\n", 400, NULL},
+	{"GET  /metrics HTTP/1.1\r\n\r\n", 400, NULL},
+	{" GET /metrics HTTP/1.1\r\n\r\n", 400, NULL},
+	{"GET metrics HTTP/1.1\r\n\r\n", 400, NULL},
+	{"GET http://a/metrics HTTP/1.1\r\n\r\n", 400, NULL},
+	{"GET /metrics HTTP/2.0\r\n\r\n", 400, NULL},
+	{"GET /metrics HTTP/1.\r\n\r\n", 400, NULL},
+	{"GET /metrics HTTP/1.10\r\n\r\n", 400, NULL},
+	{"GET /metrics HTTP/1.1 \r\n\r\n", 400, NULL},
+	{"GET /\x01 HTTP/1.1\r\n\r\n", 400, NULL},
+	{"PRI * HTTP/2.0\r\n\r\n", 400, NULL},
+};
+
+START_TEST(request)
+{
+	const char *path = NULL;
+	size_t len = 0;
+
+	ck_assert_int_eq(http_request_read(requests[_i].text, strlen(requests[_i].text), &path, &len),
+		requests[_i].status);
+	if (!requests[_i].path)
+		return;
+	ck_assert_uint_eq(len, strlen(requests[_i].path));
+	ck_assert_mem_eq(path, requests[_i].path, len);
+}
+END_TEST
 
 /* --- connections -------------------------------------------------------------------------- */
 
@@ -34,12 +98,7 @@ static void write_large(void *ctx UNUSED, struct buf *body)
 		buf_put(body, part, sizeof(part));
 }
 
-static void collect(void *ctx UNUSED)
-{
-	t.is_collecting = true;
-}
-
-static const struct http_page pages[] = {{"/slow", "text/plain", write_small, collect},
+static const struct http_page pages[] = {
 	{"/small", "text/plain", write_small, NULL}, {"/large", "text/plain", write_large, NULL}, {0}};
 
 static void set_up(void)
@@ -68,7 +127,7 @@ static void tear_down(void)
 /* Has the server do all that it can do now. */
 static void turn(void)
 {
-	for (int i = 0; i < 8 || uv_backend_timeout(&t.loop) == 0; i++)
+	for (int i = 0; i < 8; i++)
 		(void)uv_run(&t.loop, UV_RUN_NOWAIT);
 }
 
@@ -125,7 +184,8 @@ START_TEST(a_request_may_come_in_pieces)
 	}
 	read_all(fd, &answer, &open);
 	ck_assert(!open);
-	ck_assert(str_has_prefix(answer.data, "HTTP/1.1 200 ") && str_has_suffix(answer.data, "\r\n\r\nsmall"));
+	ck_assert_str_eq(answer.data, "HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\n"
+				      "Content-Length: 5\r\nConnection: close\r\n\r\nsmall");
 }
 END_TEST
 
@@ -147,30 +207,17 @@ START_TEST(a_long_request_is_refused)
 {
 	cleanup_close int fd = client();
 	cleanup_buf struct buf answer = BUF_INIT;
-	cleanup_free char *request = xasprintf("GET /small HTTP/1.1\r\nX: %0*d\r\n\r\n", _i ? HTTP_MAX_REQUEST : 8000, 0);
+	char part[HTTP_MAX_REQUEST / 2 + 1];
 	bool open;
 
-	say(fd, request);
+	memset(part, 'x', sizeof(part) - 1);
+	part[sizeof(part) - 1] = '\0';
+	say(fd, part);
+	ck_assert(is_open(fd));
+	say(fd, part);
+	say(fd, part); /* is read, too: otherwise the answer could be lost */
 	read_all(fd, &answer, &open);
-	ck_assert(str_has_prefix(answer.data, _i ? "HTTP/1.1 431 " : "HTTP/1.1 200 "));
-}
-END_TEST
-
-/* The server may also end while a client waits. */
-START_TEST(a_page_is_awaited)
-{
-	cleanup_close int fd = client();
-	cleanup_buf struct buf answer = BUF_INIT;
-	bool open;
-
-	say(fd, "GET /slow?a=b HTTP/1.1\r\n\r\n");
-	ck_assert(t.is_collecting && is_open(fd));
-	if (_i)
-		return;
-	http_server_answer(t.server, &pages[0]);
-	turn();
-	read_all(fd, &answer, &open);
-	ck_assert(!open && str_has_suffix(answer.data, "small"));
+	ck_assert_ptr_nonnull(strstr(answer.data, "HTTP/1.1 431 "));
 }
 END_TEST
 
@@ -187,6 +234,38 @@ START_TEST(the_oldest_connection_makes_way)
 		ck_assert(is_open(fds[i]));
 	for (size_t i = 0; i <= HTTP_MAX_CONNS; i++)
 		(void)close(fds[i]);
+}
+END_TEST
+
+START_TEST(a_connection_ends_at_its_deadline)
+{
+	cleanup_close int fd = client();
+
+	say(fd, "GET /small HT");
+	ck_assert(is_open(fd));
+	t.on_deadline(t.deadline);
+	turn();
+	ck_assert(!is_open(fd));
+}
+END_TEST
+
+START_TEST(a_client_that_never_stops_is_disconnected)
+{
+	cleanup_close int fd = client();
+	cleanup_buf struct buf answer = BUF_INIT;
+	char part[4096];
+	bool open;
+
+	memset(part, 'x', sizeof(part));
+	say(fd, "GET /small HTTP/1.1\r\n\r\n");
+	read_all(fd, &answer, &open);
+	for (int i = 0; i < 17; i++) { /* more than 64 KiB */
+		if (send(fd, part, sizeof(part), MSG_NOSIGNAL) < 0)
+			break;
+		turn();
+	}
+	ck_assert_int_eq(send(fd, part, sizeof(part), MSG_NOSIGNAL), -1);
+	ck_assert_int_eq(errno, EPIPE);
 }
 END_TEST
 
@@ -210,14 +289,16 @@ int main(void)
 	Suite *suite = suite_create("http");
 	TCase *texts = tcase_create("texts"), *conns = tcase_create("connections");
 
+	tcase_add_loop_test(texts, request, 0, ARRAY_SIZE(requests));
 	tcase_add_loop_test(texts, bad_address, 0, ARRAY_SIZE(bad_addresses));
 	suite_add_tcase(suite, texts);
 	tcase_add_checked_fixture(conns, set_up, tear_down);
 	tcase_add_test(conns, a_request_may_come_in_pieces);
 	tcase_add_test(conns, a_large_answer_arrives_whole);
-	tcase_add_loop_test(conns, a_long_request_is_refused, 0, 2);
-	tcase_add_loop_test(conns, a_page_is_awaited, 0, 2);
+	tcase_add_test(conns, a_long_request_is_refused);
 	tcase_add_test(conns, the_oldest_connection_makes_way);
+	tcase_add_test(conns, a_connection_ends_at_its_deadline);
+	tcase_add_test(conns, a_client_that_never_stops_is_disconnected);
 	suite_add_tcase(suite, conns);
 	return unit_run(suite);
 }

@@ -376,10 +376,10 @@ def test_real_links(procs, rundir, pytestconfig):
 
 
 def test_gnutls_is_not_initialised():
-    """It comes with libcurl, and would report it. In statd and operatord, libmicrohttpd initialises it."""
+    """It comes with libcurl, and would report it."""
     env = {**os.environ, "GNUTLS_DEBUG_LEVEL": "2"}
     said = {program: subprocess.run([program, "--version"], env=env, check=True, capture_output=True, text=True).stderr
-            for program in ("curl", procs_module.BUILD / "statctl")}
+            for program in ("curl", procs_module.BUILD / "statd", procs_module.BUILD / "operatord")}
     if not said.pop("curl"):
         pytest.skip("this machine's libcurl does not load GnuTLS")
     assert not any(said.values())
