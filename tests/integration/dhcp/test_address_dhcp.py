@@ -213,6 +213,22 @@ def test_renewal_after_an_attach_without_an_answer(node, server):
         node.detach()
 
 
+def test_lease_is_lost(node, server):
+    """The server refuses the renewal and has no other address. The claim says what is wrong."""
+    server.start("--dhcp-option=58,3", "--dhcp-option=59,4", "--dhcp-authoritative", lease="2m")
+    node.prepare()
+    with Pod() as pod:
+        node.attach(pod)
+        server.stop()
+        server.leases.unlink()
+        server.start("--dhcp-authoritative", addresses="10.8.0.0,static")
+        wait_for(lambda: "has no DHCP lease" in str(node.claim.status), 30, lambda: node.claim.status)
+        assert nc.has_problem(node.rows()[0], "no-lease")
+        assert "has no DHCP lease" in str(node.status()["notes"])
+        node.detach()
+    node.unprepare()
+
+
 def test_free_that_fails_after_the_release(node, server):
     """The next pod must not get an address that the server may give to another host."""
     server.start()

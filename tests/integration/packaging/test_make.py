@@ -47,10 +47,8 @@ def test_installed_files_name_their_own_directories(tmp_path, variables):
     assert len(units) == len(list(ROOT.glob("systemd/*.service")))
     for text in units:
         assert not re.search(r"(exec|[=;|&']) ?statctl ", text), "systemd has a PATH of its own"
-    for text in filter(lambda text: "\nExecStart=" in text, units):  # the owner's has only ExecStop
-        assert os.access(
-            tmp_path / re.search(r"(?:^ExecStart=|\texec )/(?!bin/sh)(\S+)", text, re.M)[1], os.X_OK
-        )
+        programs = re.findall(r"(?:^ExecStart=|^ExecStop=|\texec )/(?!bin/sh)(\S+)", text, re.M)
+        assert programs and all(os.access(tmp_path / path, os.X_OK) for path in programs)
 
     assert make("uninstall", f"DESTDIR={tmp_path}", *variables.split()).returncode == 0
     assert [path.parts[-2:] for path in files if path.exists()] == [("default", "netclaim")]
