@@ -46,6 +46,10 @@ static const struct old_row {
 		ATTACHED ", 'Routers': {}, 'Config': {" PREFERRED
 			 ", 'routes': [{'destination': '0.0.0.0/0', 'gateway': '10.0.0.1'}]}",
 		"attached"},
+	{5, ATTACHED ", 'Answers': {'revision': 1}, 'Config': {" PREFERRED "}",
+		"attached without-default"},
+	{5, "'State': 'prepared', 'Config': {" PREFERRED "}", "prepared without-default"},
+	{5, "'State': 'held', 'Config': {" PREFERRED "}", "held"},
 };
 
 static char *describe(const struct alloc_row *row)
