@@ -10,7 +10,7 @@ ARG BASE=debian:13
 ARG LEGACY_PLATFORM=linux
 FROM --platform=${BUILDPLATFORM:-${LEGACY_PLATFORM:-local}} $BASE AS build
 WORKDIR /usr/src/netclaim
-COPY scripts/packages.sh scripts/
+COPY scripts/packages.sh scripts/compiler.sh scripts/
 # The image gets this stage's libraries, so they are updated first.
 RUN apt-get -qq update && apt-get -qq -y upgrade && scripts/packages.sh build
 COPY . .

@@ -32,8 +32,8 @@
 #	make attackwalk attack as a malicious client, a compromised daemon, a pod that is root (root, 40 minutes); ATTACKWALK_ARGS
 #	make bench      measure latency and memory (root); BENCH_ARGS=--help lists the options
 #
-# BUILD=release|debug|asan|cov|fuzz selects the kind of build, each in build/<kind>. CC may be gcc or
-# clang. WERROR=1 makes warnings errors. V=1 shows whole commands. docs/building.md has all variables.
+# BUILD=release|debug|asan|cov|fuzz selects the kind of build, each in build/<kind>. CC may be GCC 16 or
+# clang 22. WERROR=1 makes warnings errors. V=1 shows whole commands. docs/building.md has all variables.
 # Every *.c of a directory is compiled: there is no list of files to maintain.
 # The targets of the tests are in scripts/tests.mk, those of a release in scripts/release.mk.
 
@@ -69,15 +69,17 @@ JOBS := $(shell nproc)
 ifneq ($(ARCH),$(NATIVE))
 TRIPLET := $(or $(TRIPLET_$(ARCH)),$(error ARCH is amd64 or arm64, not "$(ARCH)"))
 SYSROOT := $(CACHE)/sysroot/$(ARCH)
-CC := $(TRIPLET)-gcc
-AR := $(TRIPLET)-ar
-export STRIP := $(TRIPLET)-strip
-TARGET_FLAGS := --sysroot=$(SYSROOT)
+CC := clang-22
+AR := llvm-ar-22
+export STRIP := llvm-strip-22
+TARGET_FLAGS := --target=$(TRIPLET) --sysroot=$(SYSROOT)
+TARGET_LDFLAGS := -fuse-ld=lld
 PKG_CONFIG := PKG_CONFIG_SYSROOT_DIR=$(SYSROOT) PKG_CONFIG_PATH= \
 	PKG_CONFIG_LIBDIR=$(SYSROOT)/usr/lib/$(TRIPLET)/pkgconfig:$(SYSROOT)/usr/share/pkgconfig pkg-config
 else ifeq ($(origin CC),default)
-CC := gcc
+CC := $(shell scripts/compiler.sh)
 endif
+COMPILER := $(if $(shell $(CC) --version 2>/dev/null | grep clang),clang,gcc)
 AR ?= ar
 
 DAEMONS := statd draplugind nrihookd netnsd dmgr-dummy dmgr-sriov dmgr-rxqueue dmgr-macvlan ipam-cni ipam-dhcp operatord
@@ -85,36 +87,32 @@ PROGRAMS := $(DAEMONS) statctl netclaim-run
 
 # --- flags ---------------------------------------------------------------------------------------
 
-cc-option = $(shell $(CC) -Werror $(1) -c -x c /dev/null -o /dev/null 2>/dev/null && echo $(1))
-ld-option = $(shell $(CC) -Wl,--fatal-warnings $(1) -shared -nostdlib -x c /dev/null -o /dev/null 2>/dev/null && echo $(1))
-
 ifeq ($(filter 0 1,$(WERROR)),)
 $(error WERROR is 0 or 1, not "$(WERROR)")
 endif
 
-# C23. The compilers of Debian 12 know it only as c2x: see docs/building.md.
-STANDARD := -std=c2x
+STANDARD := -std=c23
 
 WARN := -Wall -Wextra -Wpedantic -Wshadow -Wstrict-prototypes -Wmissing-prototypes \
 	-Wold-style-definition -Wundef -Wvla -Wwrite-strings -Wpointer-arith -Wcast-align -Wcast-qual \
 	-Wformat=2 -Wconversion -Wsign-conversion -Wimplicit-fallthrough -Wswitch-enum \
 	-Wdouble-promotion -Wnull-dereference -Wredundant-decls $(if $(filter 1,$(WERROR)),-Werror)
-WARN_GCC := -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Walloc-zero -Wformat-signedness \
+WARN_gcc := -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Walloc-zero -Wformat-signedness \
 	-Wtrampolines -Wbidi-chars=any -Wstack-usage=65536 -Wflex-array-member-not-at-end -Winvalid-utf8 -Wkeyword-macro
 
-HARDEN := -fstack-protector-strong -fstack-clash-protection -fPIE
+# -fstrict-flex-arrays=3 would take the arrays [0] of older kernel headers, such as rule_locs, for empty.
+HARDEN = -fstack-protector-strong -fstack-clash-protection -fPIE -ftrivial-auto-var-init=zero \
+	-fzero-call-used-regs=used-gpr -fstrict-flex-arrays=2 $(HARDEN_$(ARCH)) $(HARDEN_$(COMPILER))
+HARDEN_amd64 := -fcf-protection=full
+HARDEN_arm64 := -mbranch-protection=standard
+# Without it, an initializer that names a member clears neither the rest of a union nor padding. clang always clears both.
+HARDEN_gcc := -fzero-init-padding-bits=all
 HARDEN_LD := -pie -Wl,-z,relro,-z,now,-z,noexecstack,-z,separate-code
-# The first is for amd64, the second its counterpart for arm64. -fstrict-flex-arrays=3 would take the arrays [0] of older kernel
-# headers, such as rule_locs, for empty. -fzero-init-padding-bits makes {0} clear a whole union: from GCC 15 on, it otherwise
-# clears only the first member.
-HARDEN_PROBED := -fcf-protection=full -mbranch-protection=standard -ftrivial-auto-var-init=zero \
-	-fzero-call-used-regs=used-gpr -fstrict-flex-arrays=2 -fzero-init-padding-bits=all
 
 # Each page of a program costs memory in each process: drop unused code, pack relocations, and keep stack unwinding
 # data in the debug information only.
 CFLAGS_release := -O2 -fno-asynchronous-unwind-tables -fno-unwind-tables -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3 -ffunction-sections -fdata-sections
-PACK_RELOCATIONS := -Wl,-z,pack-relative-relocs
-LDFLAGS_release = -Wl,--gc-sections $(PROBED_PACK)
+LDFLAGS_release := -Wl,--gc-sections,-z,pack-relative-relocs
 CFLAGS_debug := -O1 -g3
 CFLAGS_asan := -O1 -g1 -fsanitize=address,undefined -fno-sanitize-recover=all -DNETCLAIM_SANITIZED
 CFLAGS_cov := -O0 --coverage
@@ -123,16 +121,6 @@ CFLAGS_fuzz := -O1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-rec
 LDFLAGS_asan := -fsanitize=address,undefined
 LDFLAGS_cov := --coverage
 LDFLAGS_fuzz := -fsanitize=address,undefined
-
-# Probe each version of a compiler once and save the result. Goals that run before a compiler is installed skip it.
-PROBE := build/probe-$(subst $() ,_,$(notdir $(CC)))-$(shell $(CC) -dumpversion 2>/dev/null).mk
-NEED_NO_COMPILER := amd64 arm64 cross-deps deploy test-all-deps attackwalk bench clean deb clustertest localtest crashwalk e2e e2e-short modelwalk modelwalk-defects mutants deps test-deps test check check-all check-part check-lane check-lanes check-feature check-list image publish github-release quick demo demo-cluster format fuzz help lint site unit integration vmtest uninstall
-ifneq ($(filter-out $(NEED_NO_COMPILER),$(or $(MAKECMDGOALS),all)),)
-ifneq ($(ARCH),$(NATIVE))
-$(if $(wildcard $(SYSROOT)/usr/include),,$(error $(SYSROOT) has no libraries: run "make $(ARCH)" first))
-endif
--include $(PROBE)
-endif
 
 MSGPACK := $(shell $(PKG_CONFIG) --exists msgpack-c 2>/dev/null && echo msgpack-c || echo msgpack)
 pc-cflags = $(shell $(PKG_CONFIG) --cflags $(1) 2>/dev/null)
@@ -151,9 +139,8 @@ PB_LIBS := $(or $(PB_ARCHIVE),-lprotobuf-nanopb)
 override CPPFLAGS += $(TARGET_FLAGS) -D_GNU_SOURCE -DNETCLAIM_VERSION='"$(VERSION)"' -I. -I$(O) $(PC_CFLAGS) $(PB_CFLAGS)
 CFLAGS ?= -g
 ALL_CFLAGS = $(STANDARD) $(CFLAGS) -fno-common -fno-omit-frame-pointer \
-	-ffile-prefix-map=$(CURDIR)=. $(WARN) $(PROBED_WARN) $(HARDEN) $(PROBED_HARDEN) \
-	$(CFLAGS_$(BUILD))
-ALL_LDFLAGS = $(TARGET_FLAGS) $(LDFLAGS) $(HARDEN_LD) -Wl,--as-needed $(LDFLAGS_$(BUILD))
+	-ffile-prefix-map=$(CURDIR)=. $(WARN) $(WARN_$(COMPILER)) $(HARDEN) $(CFLAGS_$(BUILD))
+ALL_LDFLAGS = $(TARGET_FLAGS) $(TARGET_LDFLAGS) $(LDFLAGS) $(HARDEN_LD) -Wl,--as-needed $(LDFLAGS_$(BUILD))
 
 # The layers of common/, the lowest last. A layer uses only those in its BELOW_ list; tests/lint.py checks the includes, and the
 # link fails otherwise. container, kube, manager and metrics do not use each other.
@@ -230,11 +217,11 @@ endif
 
 all: $(PROGRAMS:%=$(O)/%)
 
-$(PROBE): Makefile
-	@mkdir -p $(@D)
-	@{ echo 'PROBED_HARDEN := $(foreach f,$(HARDEN_PROBED),$(call cc-option,$(f)))'; \
-	   echo 'PROBED_PACK := $(call ld-option,$(PACK_RELOCATIONS))'; \
-	   echo 'PROBED_WARN := $(foreach f,$(WARN_GCC),$(call cc-option,$(f)))'; } > $@
+# Everything that is compiled waits for this check.
+$(O)/toolchain:
+	@scripts/compiler.sh $(CC)
+	$(if $(SYSROOT),@test -d $(SYSROOT)/usr/include || { echo '$(SYSROOT) has no libraries: run "make $(ARCH)" first' >&2; exit 1; })
+	@mkdir -p $(@D) && touch $@
 
 # A program is its main.o and an archive for each directory of its other files. Tests link these archives too.
 # An archive also depends on its directory, so that it loses the object of a source that was moved or deleted.
@@ -281,16 +268,16 @@ endif
 # generated code, without WARN
 $(O)/proto/%.pb.o: $(O)/proto/%.pb.c
 	$(call say,CC)
-	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
+	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
 
 $(O)/nanopb.a: $(addprefix $(O)/nanopb/pb_,common.o decode.o encode.o)
 $(O)/nanopb/%.o: $(NANOPB)/%.c
 	@mkdir -p $(@D)
 	$(call say,CC)
-	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(PROBED_HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
+	$(Q)$(CC) $(CPPFLAGS) $(STANDARD) $(CFLAGS) $(HARDEN) $(CFLAGS_$(BUILD)) -c -o $@ $<
 
 # A library without PB_ENABLE_MALLOC links, and then fails to decode any text, with this message.
-$(O)/proto/%.pb.c $(O)/proto/%.pb.h: proto/%.proto proto/%.options
+$(O)/proto/%.pb.c $(O)/proto/%.pb.h: proto/%.proto proto/%.options | $(O)/toolchain
 	@mkdir -p $(@D)
 ifeq ($(NANOPB),)
 	@! grep -qs 'no malloc support' "$$($(CC) $(TARGET_FLAGS) -print-file-name=libprotobuf-nanopb.so)" || \
@@ -321,7 +308,7 @@ deps:
 # the compiler and the libraries for ARCH
 cross-deps:
 ifneq ($(ARCH),$(NATIVE))
-	scripts/packages.sh cross $(ARCH)
+	scripts/packages.sh cross
 	scripts/sysroot.sh $(ARCH) $(SYSROOT)
 endif
 
@@ -336,7 +323,7 @@ manifests: all
 format:
 	scripts/packages.sh format
 	tests/tools.sh ruff
-	/usr/bin/python3 -B tests/lint.py
+	tests/python -B tests/lint.py
 
 demo:
 	scripts/packages.sh demo

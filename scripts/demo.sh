@@ -12,4 +12,5 @@ if ! said=$(unshare --net sh -ec 'ip link add type veth; ip link add link veth0 
 	echo "demo.sh: it needs network namespaces, veth and macvlan ('modprobe veth macvlan'), and this machine says: $said" >&2
 	exit 1
 fi
-exec unshare --net /usr/bin/python3 "$root/scripts/demo.py" "$build"
+"$root/tests/python" -c "" # its first call needs the network
+exec unshare --net "$root/tests/python" "$root/scripts/demo.py" "$build"

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../tests/python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """Writes the reference: reference.py BUILD DIRECTORY
 

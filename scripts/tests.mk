@@ -7,7 +7,7 @@ UNITS := $(patsubst tests/unit/%.c,$(O)/tests/unit/%,$(sort $(wildcard tests/uni
 
 # The unit tests compile much faster without optimization, but then use more stack. The product's code in them stays optimized.
 $(O)/obj/tests/unit/%.o: CFLAGS_release := -O0
-$(O)/obj/tests/unit/%.o: PROBED_WARN := $(filter-out -Wstack-usage=%,$(PROBED_WARN))
+$(O)/obj/tests/unit/%.o: WARN_gcc := $(filter-out -Wstack-usage=%,$(WARN_gcc))
 
 $(O)/tests/unit/test_%: $(O)/obj/tests/unit/test_%.o $(PROGRAM_ARCHIVES) $(O)/proto.a $(COMMON)
 	$(call say,LD)
@@ -73,7 +73,7 @@ units: $(UNITS) $(TOOLS) $(ATTEMPTS) $(NEW_MANAGER) $(O)/tests/bench/dmgr-standi
 # A fuzz target may define a function that replaces a module's. To search for inputs it needs clang and BUILD=fuzz; with
 # BUILD=asan it only runs the inputs that it is given.
 LIBFUZZER_fuzz = -fsanitize=fuzzer
-LIBFUZZER_asan = $(shell clang -print-runtime-dir)/libclang_rt.fuzzer-$(shell uname -m).a -lstdc++ -lm
+LIBFUZZER_asan = $(shell clang-22 -print-file-name=libclang_rt.fuzzer-$(shell uname -m).a) -lstdc++ -lm
 FUZZERS := $(patsubst tests/fuzz/%.c,$(O)/tests/fuzz/%,$(sort $(wildcard tests/fuzz/fuzz_*.c)))
 
 $(O)/tests/fuzz/fuzz_%: $(O)/obj/tests/fuzz/fuzz_%.o $(O)/obj/tests/fuzz/fuzz.o \
@@ -102,7 +102,7 @@ $(BENCH): $(COMMON)
 		$(LIBS_everything)
 
 # The commands of the linters. tests/lint.py keeps a file's result while they stay the same.
-TIDY = clang-tidy --quiet $< -- $(CPPFLAGS) $(STANDARD)
+TIDY = clang-tidy-22 --quiet $< -- $(CPPFLAGS) $(STANDARD)
 SYNTAX = $(CC) $(CPPFLAGS) $(ALL_CFLAGS) -Werror -fsyntax-only
 print-TIDY print-SYNTAX: print-%:
 	@:$(info $($*))
@@ -182,7 +182,7 @@ lint: test-deps
 	tests/python tests/run lint
 
 fuzz: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=fuzz CC=clang fuzzers
+	+$(MAKE) --no-print-directory -j$(JOBS) BUILD=fuzz CC=clang-22 fuzzers
 	tests/fuzz/fuzz.sh build/fuzz
 
 crashwalk: test-deps

@@ -49,7 +49,7 @@ def is_selected(config, item):
 
 
 def is_in_make_test(item):
-    """Of the first tier, `make test` runs the quick tests that need only Debian's packages."""
+    """Of the first tier, `make test` runs the quick tests that need no cluster and no VM."""
     needs_more = item.path.name in ("test_lint.py", "test_tools.py") or "containerd" in getattr(item, "fixturenames", ())
     return item.path.parents[1].name == "integration" and not needs_more and not item.get_closest_marker("slow")
 

@@ -17,6 +17,12 @@ cannot() {
 	exit $SKIP
 }
 
+# pip_install PYTHON ARGUMENT...: it trusts the machine's certificates, which a Python from conda-forge would not
+pip_install() {
+	PIP_CERT=${PIP_CERT:-$(compgen -G /etc/ssl/certs/ca-certificates.crt || true)} \
+		"$1" -m pip install --quiet --disable-pip-version-check --only-binary :all: "${@:2}"
+}
+
 # repository CODENAME: the address of the one in this machine's sources that carries it
 repository() {
 	# shellcheck disable=SC2016 # the placeholders are apt's

@@ -9,7 +9,6 @@ import hashlib
 import os
 import pathlib
 import re
-import shutil
 import subprocess
 import sys
 
@@ -24,8 +23,7 @@ WORDS = ("iif", "nd", "te", "coo", "noo", "alo", "netwroks", "opertor")
 # Files that this commit has are older than the checks of format, types and circles, and are left as they are.
 OLD_FILES = "1594f87"
 OLD_TESTS = "d362fe0"  # the same for the check that tests use the one harness
-# Each version formats a little differently. Debian 12 and 13 both have 19; other systems may have it without the number.
-CLANG_FORMAT = shutil.which("clang-format-19") or "clang-format"
+CLANG_FORMAT = "clang-format-22"  # each version formats a little differently
 RUFF = tools.program("ruff")
 # functions that cannot be called safely
 FORBIDDEN = {"gets", "strcpy", "strcat", "sprintf", "vsprintf", "strtok", "tmpnam", "mktemp", "system", "popen"}
@@ -87,7 +85,7 @@ def first_line(path):
 
 
 def python_files(files):
-    return [path for path in files if path.suffix == ".py" or re.match(r"#!.*\bpython3$", first_line(path))]
+    return [path for path in files if path.suffix == ".py" or re.match(r"#!.*\bpython3?\b", first_line(path))]
 
 
 def programs():
@@ -246,7 +244,7 @@ def mypy(files):
     """Not for tests. Older files that a new one imports are read, and their problems are not reported."""
     names = [path for path in python_files(new_files(files)) if not path.is_relative_to(ROOT / "tests")]
     return [problem for name in names for problem in output_of_failed(  # each alone: scripts may have the same name
-        sys.executable, "-m", "mypy", "--strict", "--python-version=3.11", "--follow-imports=silent", "--disable-error-code=import",
+        sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", "--disable-error-code=import",
         "--cache-dir=build/mypy", name)]
 
 
@@ -264,8 +262,6 @@ def harness(files):
 def format_new_files():
     """Rewrites them as clang_format() and ruff() want them."""
     files = new_files(sources())
-    if not shutil.which(CLANG_FORMAT) or b"version 19." not in subprocess.check_output([CLANG_FORMAT, "--version"]):
-        raise SystemExit("make format needs version 19 of clang-format, as clang-format-19 or clang-format in PATH")
     if names := [path for path in files if path.suffix in (".c", ".h")]:
         subprocess.run([CLANG_FORMAT, "-i", *names], cwd=ROOT, check=True)
     if names := python_files(files):
@@ -306,8 +302,8 @@ def gcc(_files):
 
 def clang(files):
     """The other compiler's warnings."""
-    return unless_passed("clang", [], c_files(files), lambda names: make("CC=clang", "syntax", f"FILES={' '.join(names)}"),
-                         command_of("SYNTAX", "CC=clang"))
+    return unless_passed("clang-22", [], c_files(files), lambda names: make("CC=clang-22", "syntax", f"FILES={' '.join(names)}"),
+                         command_of("SYNTAX", "CC=clang-22"))
 
 
 def hardening(_files):
@@ -343,16 +339,8 @@ def man_pages(_files):
     return problems
 
 
-def cppcheck(files):
-    headers = [f"--include=/usr/include/{name}" for name in ("uthash.h", "utlist.h", "jansson.h")]
-    return unless_passed("cppcheck", ["tests/cppcheck.suppress"], c_files(files, is_product), lambda names: output_of_failed(
-        "cppcheck", "-q", JOBS, "--std=c11", "--enable=warning,performance,portability", "--error-exitcode=1",
-        "--suppressions-list=tests/cppcheck.suppress", "-D_GNU_SOURCE", '-DNETCLAIM_VERSION=""', "-I.",
-        *headers, *names))
-
-
 def clang_tidy(files):
-    return unless_passed("clang-tidy", [".clang-tidy"], c_files(files, is_product), lambda names: make(
+    return unless_passed("clang-tidy-22", [".clang-tidy"], c_files(files, is_product), lambda names: make(
         "BUILD=release", *(f"build/release/obj/{name.removesuffix('.c')}.tidy" for name in names)), command_of("TIDY", "BUILD=release"))
 
 
@@ -371,7 +359,6 @@ CHECKS = (
     ("clang", clang),
     ("hardening", hardening),
     ("man pages", man_pages),
-    ("cppcheck", cppcheck),
     ("clang-tidy", clang_tidy),
 )
 

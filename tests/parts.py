@@ -182,7 +182,7 @@ PARTS = {
         [
             [
                 suite("unit", suites.units),
-                suite("fuzz-build", suites.build_with("CC=clang", "fuzzers"), FUZZ),
+                suite("fuzz-build", suites.build_with("CC=clang-22", "fuzzers"), FUZZ),
                 suite("fuzz", suites.seeds, FUZZ),
             ],
             [

@@ -26,7 +26,7 @@ class Progress:
         self.path, self.sources = path, sources
         try:
             saved = json.loads(path.read_text())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             saved = {"sources": sources, "parts": {}}
         self.parts = saved["parts"] if saved["sources"] == sources else {}
 

@@ -23,6 +23,7 @@ from xml.etree import ElementTree
 import emulated
 import lint
 from cluster import servers
+from lib import tools
 
 ROOT = lint.ROOT
 TESTS = ROOT / "tests"
@@ -44,7 +45,7 @@ WORKERS = 2 * PROCESSORS
 CONTROL_PLANES = 2  # of the cluster suite, each for a process of pytest
 
 PYTEST = [sys.executable, "-m", "pytest"]
-DEBIAN_PYTEST = ["/usr/bin/python3", *PYTEST[1:]]  # the arm64 VM has only Debian's packages
+ARM64_PYTHON = tools.cache() / "tools/bin/python-arm64"
 MAKE = ["make", "--no-print-directory", f"-j{PROCESSORS}", "WERROR=1"]
 
 BUILD_SECONDS = 1200
@@ -420,7 +421,7 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
     of vmtest.sh, qemu those of the emulator."""
     directory = directory_of(suite)
     command = directory / "command"
-    pytest = DEBIAN_PYTEST if "--arm64" in options else PYTEST
+    pytest = [str(ARM64_PYTHON.resolve()), *PYTEST[1:]] if "--arm64" in options else PYTEST
     write_vm_script(command, build, selection, {"NETCLAIM_TEST_SECONDS": test_seconds}, pytest)
     log = directory / "vmtest.log"
     for _ in range(2):
@@ -448,10 +449,10 @@ def in_vm(suite, build, selection, parameters="", options=(), qemu="", test_seco
     return pytest_results(suite, directory / "junit.xml", status)
 
 
-def files_with(build, select, directories, pytest=PYTEST):
+def files_with(build, select, directories):
     """The files of these directories that have a test which these options of pytest select."""
     listed = subprocess.run(
-        [*pytest, "--collect-only", "-qq", *select, *(TESTS / name for name in directories)],
+        [*PYTEST, "--collect-only", "-qq", *select, *(TESTS / name for name in directories)],
         cwd=ROOT,
         env={**os.environ, **ENVIRONMENT, "NETCLAIM_BUILD": str(build)},
         capture_output=True,
@@ -515,7 +516,19 @@ def vm_on_arm64(suite, build, nodes=()):
         f"integration/{file}::{test}" for file, names in emulated.IN_VM.items() for test in names
     ]
     tests = ["vm/on_arm64.py", *tests]
-    files_with(build, (), tests, DEBIAN_PYTEST)  # compiles them, which would take minutes in the VM
+    directory = directory_of(suite)
+    if problem := missing(suite, directory, "python", TESTS / "tools.sh", "python-arm64"):
+        return problem
+    # These compile the tests and their libraries, which would take minutes in the VM.
+    files_with(build, (), tests)
+    compileall = [
+        sys.executable,
+        "-m",
+        "compileall",
+        "-qq",
+        ARM64_PYTHON.resolve().parents[1] / "lib",
+    ]
+    run(compileall, directory / "compileall.log", BUILD_SECONDS)
     return in_vm(suite, build, nodes or [f"tests/{test}" for test in tests], options=["--arm64"])
 
 

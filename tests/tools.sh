@@ -4,18 +4,24 @@
 # programs that Debian lacks, or has only together with a server. No program of the machine is replaced.
 #
 #	ruff, universalmutator      from PyPI
+#	rattler                     the same: a Python that can install from conda-forge
 #	promtool, docker-registry   from Debian's packages
 #	prometheus                  the same
 #	docker                      the same; the engine and its runtimes are beside it
-#	actionlint, helm3, krew     from conda-forge if there is micromamba, or else built from their Go modules
-#	go                          from Debian's backports, if the machine has no Go that can build Kubernetes
+#	actionlint, helm3, krew     from conda-forge
+#	python                      the same, for tests/python
+#	python-arm64                the same, with the libraries of the tests, for the arm64 VM
+#	go                          from Debian's backports, if the machine's Go is older
 set -euo pipefail
+here=$(dirname "$(realpath "$0")")
 # shellcheck source=debian.sh
-. "$(dirname "$(realpath "$0")")/debian.sh"
+. "$here/debian.sh"
+python=$(<"$here/../.python-version")
 
 # helm3 is the oldest version that the manual supports
 declare -A versions=([ruff]=0.17.8 [actionlint]=1.7.12 [helm3]=3.14.4 [go]=1.27 [promtool]=$codename [docker-registry]=$codename
-	[prometheus]=$codename [docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1)
+	[prometheus]=$codename [docker]=$codename [krew]=0.4.3 [universalmutator]=1.14.1 [rattler]=0.30.2
+	[python]=$python [python-arm64]=$python-$(cksum <"$here/requirements.txt" | cut -d' ' -f1))
 tools=$cache/tools
 PATH=$tools/bin:$PATH:/usr/local/go/bin
 
@@ -26,28 +32,37 @@ from_debian() {
 	ln -s "$2" "$dir/program"
 }
 
-# from_conda_or_go PROGRAM PACKAGE MODULE
-from_conda_or_go() {
-	if ! micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$dir" "$2=$version" &>/dev/null; then
-		provide go
-		say "building $name, which takes a few minutes ..."
-		GOBIN=$dir/bin CGO_ENABLED=0 go install "$3@v$version"
-	fi
+# from_pypi PROGRAM ARGUMENT...
+from_pypi() {
+	/usr/bin/python3 -m venv "$dir"
+	pip_install "$dir/bin/python" "${@:2}"
+	ln -s "bin/$1" "$dir/program"
+}
+
+# conda_install MACHINE PACKAGE
+conda_install() {
+	provide rattler
+	RATTLER_CACHE_DIR=$tools/conda "$tools/rattler-${versions[rattler]}/bin/python" -B "$here/conda_forge.py" "$dir" "$@"
+}
+
+# from_conda PROGRAM PACKAGE
+from_conda() {
+	conda_install "$(uname -m)" "$2=$version"
 	ln -s "bin/$1" "$dir/program"
 }
 
 # Makes $dir/program, as its last step.
 fetch() {
 	case $name in
-	ruff)
-		/usr/bin/python3 -m venv "$dir"
-		"$dir/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: "ruff==$version"
-		ln -s bin/ruff "$dir/program"
-		;;
-	universalmutator) # its rules need none of its dependencies
-		/usr/bin/python3 -m venv "$dir"
-		"$dir/bin/pip" install --quiet --disable-pip-version-check --only-binary :all: --no-deps "universalmutator==$version"
-		ln -s bin/mutate "$dir/program"
+	ruff) from_pypi ruff "ruff==$version" ;;
+	rattler) from_pypi python "py-rattler==$version" ;;
+	universalmutator) from_pypi mutate --no-deps "universalmutator==$version" ;; # its rules need none of its dependencies
+	python) from_conda python3 python ;;
+	python-arm64)
+		conda_install aarch64 "python=$python"
+		pip_install "$here/python" --platform manylinux_2_28_aarch64 --platform manylinux2014_aarch64 \
+			--target "$dir/lib/python$python/site-packages" --requirement "$here/requirements.txt"
+		ln -s bin/python3 "$dir/program"
 		;;
 	promtool) # from Debian 13 on it has a package of its own
 		from_debian "$codename" usr/bin/promtool "$([ "$codename" = bookworm ] && echo prometheus || echo promtool)" ;;
@@ -56,10 +71,10 @@ fetch() {
 	docker) # from Debian 13 on the client has a package of its own
 		# shellcheck disable=SC2046 # no word, or one
 		from_debian "$codename" usr/bin/docker docker.io containerd runc $([ "$codename" = bookworm ] || echo docker-cli) ;;
-	krew) from_conda_or_go krew krew sigs.k8s.io/krew/cmd/krew ;;
+	krew) from_conda krew krew ;;
 	go) from_debian trixie-backports "usr/lib/go-$version/bin/go" "golang-$version-go" "golang-$version-src" ;;
-	actionlint) from_conda_or_go actionlint actionlint github.com/rhysd/actionlint/cmd/actionlint ;;
-	helm3) from_conda_or_go helm kubernetes-helm helm.sh/helm/v3/cmd/helm ;;
+	actionlint) from_conda actionlint actionlint ;;
+	helm3) from_conda helm kubernetes-helm ;;
 	esac
 }
 
@@ -67,9 +82,9 @@ fetch() {
 is_available() {
 	case $name in
 	ruff) [ "$(ruff --version 2>/dev/null)" = "ruff $version" ] ;;
-	go) printf '%s\n' go1.21 "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;; # from 1.21 on, Go fetches the toolchain that go.mod names
-	actionlint | helm3 | docker | krew | universalmutator) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
-	*) command -v "$name" >/dev/null ;;
+	go) printf '%s\n' "go$version" "$(go env GOVERSION 2>/dev/null)" | sort --check=quiet --version-sort ;;
+	promtool | prometheus | docker-registry) command -v "$name" >/dev/null ;;
+	*) [ "$tools/bin/$name" -ef "$dir/program" ] ;;
 	esac
 }
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """A random walk of a client that was let in at one of statd's sockets and means ill. After each step statd must
 answer others in time, within its memory and its descriptors, and what is prepared must be as it was.

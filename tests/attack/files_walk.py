@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """A random walk of a statd that was taken over, or that passes on what such a manager says.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """A random walk of a pod that is root in its network namespace and means ill: statd, netnsd and a device manager
 hand it a device, it does to that what it can, and ends, one way or another. Then all links of the host, with what

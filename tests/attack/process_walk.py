@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """A random walk of a process that has taken on a daemon's whole privilege table, as one that was taken over: it makes
 system calls, nearly right or not at all. It must open, connect to, signal and change nothing that the table does not name.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """Measures netclaim: what it costs to start, to prepare, attach, detach and unprepare, to hold
 memory and to be idle, each beside what the bare kernel takes for the same. See README.md here."""

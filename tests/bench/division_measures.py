@@ -30,7 +30,7 @@ def build_for(release, directory):
     archives = [release.build / "operatord.a"]
     archives += [*release.build.glob("obj/operatord/*.a"), *release.build.glob("obj/common/**/*.a")]
     flags = releases.output_of("pkg-config", "--cflags", "--libs", *PACKAGES).split()
-    options = "-std=c2x", "-O2", "-D_GNU_SOURCE", f"-I{release.source}", "-Wl,--gc-sections"
+    options = "-O2", "-D_GNU_SOURCE", f"-I{release.source}", "-Wl,--gc-sections"
     group = "-Wl,--start-group", *archives, "-Wl,--end-group"
     releases.output_of("gcc", *options, "-o", program, source, *group, *flags, "-lunistring")
     return program

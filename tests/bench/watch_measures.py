@@ -39,7 +39,7 @@ def cpu_with_children(pid):
             living = sum(cpu_of(member.name) for member in members)
             if family(pid) == members:
                 return living + sum(int(stat[13]) + int(stat[14]) for stat in stats) * TICK_NS
-        except (FileNotFoundError, ProcessLookupError):  # a child has ended meanwhile
+        except FileNotFoundError, ProcessLookupError:  # a child has ended meanwhile
             assert pathlib.Path(f"/proc/{pid}/exe").exists(), "a daemon has ended"
 
 

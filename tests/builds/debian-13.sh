@@ -20,6 +20,7 @@ make)
 	fi
 	cp -a "$base" "$root"
 	cp /etc/{hosts,resolv.conf} "$root/etc"
+	[ ! -d /usr/local/share/ca-certificates ] || cp -rL /usr/local/share/ca-certificates "$root/usr/local/share" # of a mirror
 	apt-config dump | sed -n '/^Acquire::\(http\|Check-\)/p' >"$root/etc/apt/apt.conf.d/mirror"
 	;;
 run) exec unshare --mount "$0" enter "${@:2}" ;;

@@ -69,5 +69,5 @@ def test_arm64_program_starts(roots, program):
 
 def test_arm64_programs_sign_return_addresses(roots):
     """The counterpart of -fcf-protection."""
-    code = output("aarch64-linux-gnu-objdump", "-d", roots["arm64"] / "usr/libexec/netclaim/netnsd")
+    code = output("llvm-objdump-22", "-d", roots["arm64"] / "usr/libexec/netclaim/netnsd")
     assert code.count("paciasp") > 100

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """helm and kustomize, for the tests of what k8s/ installs: those of this machine, or of conda-forge if there is micromamba, or built
 from the Go modules that client/go.mod names. They are kept beside the servers, and so are the programs of other directories here.

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """A Kubernetes control plane for tests: etcd, kube-apiserver, kube-scheduler and kube-controller-manager
 as their projects release them (see servers.py), with node objects but no kubelets.

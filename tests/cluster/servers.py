@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """The servers of Kubernetes that the tests of the cluster run: built from the Go modules that their
 projects publish, one program a version, kept outside the source tree. It is kubelet, kube-proxy and kubectl as well, for

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """The last release of netclaim, built from the history and kept in the tests' cache.
 

@@ -70,7 +70,7 @@ build_version() {
 make_image() {
 	local binary
 	binary=$(mktemp)
-	gcc -std=c2x -D_GNU_SOURCE -Wall -Werror -static -Os -s -o "$binary" "$here/pause.c"
+	gcc -D_GNU_SOURCE -Wall -Werror -static -Os -s -o "$binary" "$here/pause.c"
 	"$here/mkimage.py" "$binary" "$programs/pause.tar.new" "$image"
 	mv "$programs/pause.tar.new" "$programs/pause.tar"
 	rm "$binary"

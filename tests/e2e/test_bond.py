@@ -3,6 +3,7 @@
 
 import ipaddress
 import json
+import sys
 
 import pytest
 import yaml
@@ -25,7 +26,7 @@ def node(cluster, chart):
     objects[0]["metadata"]["name"] = NODE
     path = cluster.directory / "bond.yaml"
     path.write_text(yaml.safe_dump_all(objects))
-    cluster.on_node(f"cd {ROOT}/tests/lib && /usr/bin/python3 -B -c '{LOAD}'")
+    cluster.on_node(f"cd {ROOT}/tests/lib && {sys.executable} -B -c '{LOAD}'")
     with cluster.plugged(PEER_MAC):
         name = wait_for(
             lambda: [n for n, link in cluster.links().items() if link["address"] == PEER_MAC],

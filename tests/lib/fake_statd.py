@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The fake statd, on python3-msgpack: for a test of one other daemon alone.
+"""The fake statd, on Python's msgpack: for a test of one other daemon alone.
 
     statd = FakeStatd(rundir, {"enabled": True}).start()
     procs.start("dmgr-dummy", "--runtime-dir", rundir)

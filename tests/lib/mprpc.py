@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """MessagePack-RPC over Unix sockets, with file descriptors: both ends of it, for either side of a
-daemon's conversation. Made of python3-msgpack and threads; nothing of the project's own is in it but
+daemon's conversation. Made of Python's msgpack and threads; nothing of the project's own is in it but
 the table of which method carries descriptors.
 
 A connection is a Peer. Either end may call:

@@ -317,7 +317,7 @@ class LocalCluster(RealCluster):
                 metrics.request("GET", "/proxyMode")
                 mode = metrics.getresponse().read().decode()
                 socket.create_connection((self.service, 443), timeout=0.2).close()
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 return False
         return mode == self.proxy_mode
 

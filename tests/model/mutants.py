@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env -S sh -c 'exec "${0%/*}/../python" "$0" "$@"'
 # SPDX-License-Identifier: Apache-2.0
 """Makes small wrong changes in a copy of the planning code, and counts those that tests notice.
 

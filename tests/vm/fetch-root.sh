@@ -10,9 +10,7 @@ here=$(dirname "$(realpath "$0")")
 root=$(realpath -m "$1") apt_architecture=$2
 
 packages=(bash dash coreutils sed grep mawk findutils libc-bin base-passwd netbase mount util-linux procps busybox-static
-	iproute2 iputils-ping ethtool nftables dnsmasq-base containernetworking-plugins openssl curl strace
-	python3 python3-pytest python3-grpcio python3-msgpack python3-protobuf python3-yaml python3-h2 python3-jsonschema
-	python3-prometheus-client)
+	iproute2 iputils-ping ethtool nftables dnsmasq-base containernetworking-plugins openssl curl strace python3)
 mapfile -t -O ${#packages[@]} packages < <("$here/../../scripts/packages.sh" libraries)
 if [ "$codename" = bookworm ]; then packages+=(libmsgpack-dev); else packages+=(libmsgpack-c-dev); fi
 

@@ -16,12 +16,12 @@ import pytest
 from kubetool import Failed, KubeTool, write_kubeconfig
 from procs import BUILD, patient, wait_for
 
-h2 = pytest.importorskip("h2.connection", reason="needs python3-h2")
-import h2.config  # noqa: E402  pylint: disable=wrong-import-position
-import h2.errors  # noqa: E402  pylint: disable=wrong-import-position
-import h2.events  # noqa: E402  pylint: disable=wrong-import-position
-import h2.exceptions  # noqa: E402  pylint: disable=wrong-import-position
-import h2.settings  # noqa: E402  pylint: disable=wrong-import-position
+import h2.connection
+import h2.config
+import h2.errors
+import h2.events
+import h2.exceptions
+import h2.settings
 
 PODS = "/api/v1/pods"
 SANITIZED = "asan" in BUILD.name

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Attaching and detaching a pod's devices: statd and netnsd as they ship, real network namespaces, a
-manager whose answers the test decides, and MessagePack-RPC by python3-msgpack as the runtime's
+manager whose answers the test decides, and MessagePack-RPC by Python's msgpack as the runtime's
 door."""
 import contextlib
 import os

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The very dmgr-dummy, in a network namespace that is the host to it, led by a statd on
-python3-msgpack."""
+Python's msgpack."""
 import os
 import pathlib
 import socket

@@ -580,7 +580,7 @@ def test_link_is_never_up_without_its_tables(node, victim):
         try:
             use.attach()
             is_done = True
-        except (mprpc.Error, OSError, EOFError):
+        except mprpc.Error, OSError, EOFError:
             is_done = False
         check_not_exposed(use.pod)
         for process in killer, node.daemons[victim]:  # strace ends with what it has killed

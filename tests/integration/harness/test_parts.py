@@ -7,6 +7,7 @@ import re
 import runpy
 import signal
 import subprocess
+import sys
 
 import pytest
 import yaml
@@ -51,7 +52,7 @@ class Checkout:
 
     def argv(self, *words):
         places = f"{ROOT}/tests/run", str(self.directory)
-        return ["/usr/bin/python3", "-c", self.script, *words, *places]
+        return [sys.executable, "-c", self.script, *words, *places]
 
     def run(self, *words):
         """Returns the names of the parts that have run."""
@@ -197,7 +198,7 @@ run["main"]()
 @pytest.mark.slow
 def test_make_check_continues_after_make_test(tmp_path, steps, expected, status):
     def runner(*words):
-        argv = ["/usr/bin/python3", "-c", FIRST_TIER, *words, ROOT / "tests/run", tmp_path]
+        argv = [sys.executable, "-c", FIRST_TIER, *words, ROOT / "tests/run", tmp_path]
         return subprocess.run(argv, capture_output=True, check=False).returncode
 
     for name in "test", "check", "sources":

@@ -4,6 +4,7 @@ import importlib.machinery
 import importlib.util
 import re
 import subprocess
+import sys
 import threading
 
 import pytest
@@ -171,7 +172,7 @@ def test_that_waits_for_ever_fails_alone(rundir):
                                        "def test_next(): pass\n")
     tests = procs.ROOT / "tests"
     done = subprocess.run(
-        ["/usr/bin/python3", "-m", "pytest", "-c", "/dev/null", "-p", "no:cacheprovider", "-p", "conftest", rundir],
+        [sys.executable, "-m", "pytest", "-c", "/dev/null", "-p", "no:cacheprovider", "-p", "conftest", rundir],
         env={"PYTHONPATH": f"{tests}:{tests}/lib", "NETCLAIM_TEST_SECONDS": "1", "PATH": "/usr/bin:/usr/sbin",
              "PYTHONDONTWRITEBYTECODE": "1"},
         capture_output=True, text=True, check=False, timeout=60)

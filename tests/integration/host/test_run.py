@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import threading
 
 import pytest
@@ -431,8 +432,8 @@ def test_command_lines(host):
 
 CALL = """
 import os, sys
-os.setgid(int(sys.argv[2])); os.setuid(int(sys.argv[2]))
 import mprpc
+os.setgid(int(sys.argv[2])); os.setuid(int(sys.argv[2]))
 try:
     mprpc.connect(sys.argv[1]).call("run.end", {})
 except mprpc.Error as e:
@@ -444,7 +445,7 @@ def test_is_for_root_only(host):
     """Not for draplugind or nrihookd, which open the same socket and may be compromised."""
     socket = host.runtime_dir / "front.sock"
     os.chown(socket, -1, 64702)
-    done = subprocess.run(["/usr/bin/python3", "-c", CALL, socket, "64702"], capture_output=True, text=True, check=True,
+    done = subprocess.run([sys.executable, "-c", CALL, socket, "64702"], capture_output=True, text=True, check=True,
                           env={"PYTHONPATH": os.path.dirname(nc.__file__), "PYTHONDONTWRITEBYTECODE": "1"})
     assert done.stdout == "conflict only root can run a command with devices\n"
 

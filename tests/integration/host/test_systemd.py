@@ -110,7 +110,7 @@ def test_root_does_not_reach_the_runtime(started, daemon):
 
 
 def test_a_pod_gets_its_device(started):
-    got = json.loads(started.run("env", "PYTHONDONTWRITEBYTECODE=1", f"PYTHONPATH={ROOT}/tests/lib", "/usr/bin/python3",
+    got = json.loads(started.run("env", "PYTHONDONTWRITEBYTECODE=1", f"PYTHONPATH={ROOT}/tests/lib", sys.executable,
                                  ROOT / "tests/lib/pod_on_node.py"))
     assert "error" not in got["prepared"] and len(got["files"]) > 1
     assert got["refusal"][0] == 0, got["refusal"]
@@ -196,6 +196,7 @@ KUBECONFIG = {"apiVersion": "v1", "kind": "Config", "current-context": "c",
 TLS_HANDSHAKE = 22
 FIRST_BYTE = """
 import socket
+import sys
 server = socket.create_server(("127.0.0.1", 6443))
 server.settimeout(60)
 print(server.accept()[0].recv(1)[0])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A client of draplugind's endpoint that floods it with HTTP/2, by python3-hyperframe. It is disconnected or borne; the
+"""A client of draplugind's endpoint that floods it with HTTP/2, by Python's hyperframe. It is disconnected or borne; the
 kubelet on its own connection is served meanwhile, and neither memory nor descriptors are left with the other."""
 import itertools
 import pathlib

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The very netnsd, asked by a statd on python3-msgpack, in namespaces of the test's own."""
+"""The very netnsd, asked by a statd on Python's msgpack, in namespaces of the test's own."""
 import contextlib
 import os
 import pathlib

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The very draplugind, between a kubelet on grpcio and a statd on python3-msgpack."""
+"""The very draplugind, between a kubelet on grpcio and a statd on Python's msgpack."""
 import contextlib
 import json
 import os

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The RPC of statd's sockets, spoken by python3-msgpack byte by byte: what is answered, what is
+"""The RPC of statd's sockets, spoken by Python's msgpack byte by byte: what is answered, what is
 refused, and what ends a connection. Whatever a peer sends, the daemon lives on."""
 import contextlib
 import json

@@ -175,7 +175,8 @@ WHOLE = ["KIND_LINK", "SCOPE_PORT", "LIMIT_NAME_ONLY", "NULL", ROW]
 def compiles(row):
     text = f'#include "common/parameters/parameter.h"\nPARAMETERS_OF(rows){{{row}}};\n'
     text += "const void *used = rows;"
-    argv = ["cc", "-std=c2x", "-D_GNU_SOURCE", "-Wall", "-Werror", f"-I{ROOT}", "-fsyntax-only"]
+    compiler = subprocess.check_output(ROOT / "scripts/compiler.sh", text=True).strip()
+    argv = [compiler, "-std=c23", "-D_GNU_SOURCE", "-Wall", "-Werror", f"-I{ROOT}", "-fsyntax-only"]
     done = subprocess.run(
         [*argv, "-xc", "-"], input=text.encode(), capture_output=True, check=False
     )

@@ -258,7 +258,7 @@ def test_killed_between_two_rules(node, adapter, killed, moment):
     for step in use.attach, use.detach:
         try:
             step()
-        except (mprpc.Error, OSError, EOFError):
+        except mprpc.Error, OSError, EOFError:
             break
     assert not adapter.before, "it was not killed"
     node.restart(killed)

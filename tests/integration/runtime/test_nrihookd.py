@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The very nrihookd, between a runtime with the habits of containerd and a statd on python3-msgpack.
+"""The very nrihookd, between a runtime with the habits of containerd and a statd on Python's msgpack.
 
 What runtimes do to their plugins, and where it is shown that nrihookd bears it. Names with a file are
 of integration tests there, with "unit" of unit tests; all others are here.

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The very dmgr-sriov, in a network namespace that is the host to it, led by a statd on
-python3-msgpack. Its sysfs is made of files, and links of another kind stand in for those of virtual
+Python's msgpack. Its sysfs is made of files, and links of another kind stand in for those of virtual
 functions; they have no VLAN. With real ones it is test_sriov_vm.py."""
 import fcntl
 import json

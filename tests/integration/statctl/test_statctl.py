@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """statctl as it ships, mostly against statd as it ships; where an answer must be odd, statd is
-python3-msgpack's. Whole outputs are compared."""
+Python's msgpack. Whole outputs are compared."""
 import fcntl
 import json
 import os
