@@ -9,7 +9,7 @@
 #define BOND_DEFAULT_MIIMON_MS 100
 #define BOND_NAME_SIZE         16 /* IFNAMSIZ */
 #define BOND_MAX_MEMBERS       32 /* the devices of a claim: resource.k8s.io/v1 */
-#define BOND_MAX_NAME          (BOND_NAME_SIZE - sizeof("_31")) /* bytes: see bond_member_name() */
+#define BOND_MAX_NAME (BOND_NAME_SIZE - sizeof("_31")) /* bytes: see bond_member_name() */
 
 /* These three have the values of the kernel: linux/if_bonding.h, include/net/bonding.h. */
 enum bond_mode {

@@ -6,7 +6,7 @@
 #include "common/record/rec.h"
 
 /* The codes of lacks that a manager reports only while it plans. */
-#define LACK_PLANNED      "planned" /* with this configuration it would supply what is missing */
+#define LACK_PLANNED "planned" /* with this configuration it would supply what is missing */
 #define LACK_AFTER_REBOOT "after-reboot" /* the entry takes effect only then */
 #define LACK_IMPOSSIBLE                                                                        \
 	"impossible" /* the hardware cannot do it, even if the entry has devices */

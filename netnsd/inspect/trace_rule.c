@@ -154,7 +154,7 @@ static enum truth run_bitwise(struct machine *m, const struct nlattr *data)
 	uint8_t value[REGISTER_BYTES], known[REGISTER_BYTES];
 
 	m->expression = m->source;
-	if (at < 0 || !mask || !xor|| (size_t)nla_len(mask) < size ||
+	if (at < 0 || !mask || !xor || (size_t)nla_len(mask) < size ||
 		(size_t)nla_len(xor) < size)
 		return store_unknown(m, data, NFTA_BITWISE_DREG);
 	for (size_t i = 0; i < size; i++) {

@@ -25,10 +25,10 @@
 #define MAX_CALLS       16 /* no round begins while so many are under way */
 #define MAX_ROUND_CALLS 32
 #define MAX_RUN_MS      20 /* of planning; then the watches and the election have their turn */
-#define PACE_MS         100 /* between two rounds of a Service, so that changes are written together */
-#define REPEAT_MS       60000 /* a later round is no repetition; more than the longest backoff */
-#define REMIND_MS       (UINT64_C(50) * 60000) /* the API server deletes an Event after an hour */
-#define EVENT_RETRY_MS  30000
+#define PACE_MS 100 /* between two rounds of a Service, so that changes are written together */
+#define REPEAT_MS 60000 /* a later round is no repetition; more than the longest backoff */
+#define REMIND_MS (UINT64_C(50) * 60000) /* the API server deletes an Event after an hour */
+#define EVENT_RETRY_MS 30000
 
 struct names_call {
 	struct names_writer *writer;

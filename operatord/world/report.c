@@ -10,8 +10,8 @@
 #include "common/record/json_member.h"
 #include "operatord/world/holding.h"
 
-#define MAX_CAUSE      200 /* bytes of a node's message that the ClusterConfig's status repeats */
-#define MAX_LACKS      1024 /* bytes: as many as statd writes */
+#define MAX_CAUSE 200  /* bytes of a node's message that the ClusterConfig's status repeats */
+#define MAX_LACKS 1024 /* bytes: as many as statd writes */
 #define MAX_LACK_CODES 4096 /* bytes of their JSON */
 #define MAX_IN_USE     8192 /* addresses: IPv4 and IPv6 for 4,096 devices */
 #define MAX_ITEMS      256  /* subnets, pools or networks */

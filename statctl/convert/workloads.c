@@ -105,7 +105,7 @@ void workloads_read(struct workloads *all, const char *file, unsigned line, cons
 	cleanup_free char *owner = NULL;
 
 	if (*text_at(metadata, "namespace"))
-	namespace = text_at(metadata, "namespace");
+		namespace = text_at(metadata, "namespace");
 	if (!needs_multus(pod))
 		return;
 	if (!all->seen)

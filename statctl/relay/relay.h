@@ -37,7 +37,7 @@
 #define PATH_DAEMON_SETS                                                                       \
 	"/apis/apps/v1/daemonsets?labelSelector=app.kubernetes.io/name=netclaim"
 #define PATH_DAEMON_PODS "/api/v1/pods?labelSelector=app.kubernetes.io/name=netclaim"
-#define PATH_OPERATOR    "/apis/apps/v1/deployments?fieldSelector=metadata.name=netclaim-operator"
+#define PATH_OPERATOR "/apis/apps/v1/deployments?fieldSelector=metadata.name=netclaim-operator"
 
 /* Tells the plugin that this statctl has the protocol. Call it first. */
 void relay_open(void);

@@ -10,7 +10,7 @@
 #include "common/record/ip_set.h"
 #include "common/wire/api_manager.h"
 
-#define TAKEN_SKIP_MS     600000 /* so long an address is not tried again while others are free */
+#define TAKEN_SKIP_MS 600000 /* so long an address is not tried again while others are free */
 #define TAKEN_MAX_ANSWERS 1024
 #define TAKEN_MAC_SIZE    18
 #define TAKEN_MAX_AWAITED 32

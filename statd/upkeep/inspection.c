@@ -15,11 +15,11 @@
 #define CONFIRM_PERIOD_MS 4000 /* of the rounds that confirm a silence */
 #define LEAST_PAUSE_MS    500
 #define CHANGE_PAUSE_MS   100 /* a change may come in several steps */
-#define CHANGE_ATTEMPTS   3 /* after which a link that cannot be inspected holds up no rollout */
-#define ASK_ATTEMPTS      3 /* after which a round is judged without its answers */
+#define CHANGE_ATTEMPTS 3 /* after which a link that cannot be inspected holds up no rollout */
+#define ASK_ATTEMPTS    3 /* after which a round is judged without its answers */
 #define SUCCESSOR_WAIT_MS 60000
 #define SHARING_MS        1000 /* a repetition accepts another link's result of this age */
-#define PROBE_LASTS_MS    30000 /* for so long an address is not probed again before a question */
+#define PROBE_LASTS_MS 30000 /* for so long an address is not probed again before a question */
 #define CONFIRMED_MS                                                                           \
 	5000 /* a hop that the kernel has heard from within this time is not asked */
 

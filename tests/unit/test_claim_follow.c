@@ -69,16 +69,16 @@ static char *change_text(const struct alloc_row *row)
 	return words.n > 0 ? strlist_join(&words, " ") : xstrdup("");
 }
 
-#define SUBNET                "'subnet': '10.0.0.0/24'"
-#define ROUTED                SUBNET ", 'gateway': '10.0.0.1', 'routes': [{'destination': '10.9.0.0/16'}]"
-#define MTU(n)                ", 'parameters': {'interface': {'mtu': " #n "}}"
+#define SUBNET "'subnet': '10.0.0.0/24'"
+#define ROUTED SUBNET ", 'gateway': '10.0.0.1', 'routes': [{'destination': '10.9.0.0/16'}]"
+#define MTU(n) ", 'parameters': {'interface': {'mtu': " #n "}}"
 #define LINK(interface, rest) "{'interface': {'addressPool': 'lan'" interface "}" rest "}"
 #define OWN                   "range=10.0.0.5/24"
 #define BY_HAND               "static=10.0.0.5/24"
 #define FAR                   "{'destination': '10.9.0.0/16', 'gateway': '10.0.0.1'}"
-#define HAS_FAR               ", 'routes': [" FAR "], 'learnt': {'routes': true, 'routers': ['10.0.0.1']}"
-#define BY_ROUTER             "10.9.0.0/16>10.0.0.1 routers 10.0.0.1"
-#define LEASE(rest)           "{'addresses': ['10.0.0.5/24']" rest "}"
+#define HAS_FAR     ", 'routes': [" FAR "], 'learnt': {'routes': true, 'routers': ['10.0.0.1']}"
+#define BY_ROUTER   "10.9.0.0/16>10.0.0.1 routers 10.0.0.1"
+#define LEASE(rest) "{'addresses': ['10.0.0.5/24']" rest "}"
 
 static const struct {
 	const char *name, *network, *link, *addresses, *routes, *change, *error, *offer;

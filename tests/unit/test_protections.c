@@ -8,14 +8,14 @@
 #include "statd/config/config.h"
 #include "tests/unit/unit.h"
 
-#define LAN(fields)      "{'networks': [{'name': 'lan', " fields "}]}"
-#define POOL(fields)     "{'pools': [{'name': 'lan', " fields "}]}"
-#define OLD(fields)      LAN("'vlan': 1, " fields)
-#define NEWER(fields)    LAN("'vlan': 2, " fields)
-#define PLAIN            LAN("'vlan': 1")
-#define PORT(number)     "{'ports': [{'port': " #number "}]}"
-#define TEAM(name)       "{'namespaces': ['" name "']}"
-#define VFIO             "'type': 'sriov', 'parent': 'ens1', 'parameters': {'driver': 'vfio-pci'}"
+#define LAN(fields)   "{'networks': [{'name': 'lan', " fields "}]}"
+#define POOL(fields)  "{'pools': [{'name': 'lan', " fields "}]}"
+#define OLD(fields)   LAN("'vlan': 1, " fields)
+#define NEWER(fields) LAN("'vlan': 2, " fields)
+#define PLAIN         LAN("'vlan': 1")
+#define PORT(number)  "{'ports': [{'port': " #number "}]}"
+#define TEAM(name)    "{'namespaces': ['" name "']}"
+#define VFIO          "'type': 'sriov', 'parent': 'ens1', 'parameters': {'driver': 'vfio-pci'}"
 #define IN_RACK(rack, f) "{'name': 'lan', 'nodeSelector': {'rack': '" rack "'}, " f "}"
 
 /* The node is in the rack a. */

@@ -12,8 +12,8 @@
 #include "common/manager/node/segment.h"
 #include "tests/unit/unit.h"
 
-#define BRIDGE          "link add br0 type bridge\nlink set p master br0\n"
-#define BOND            "link add bond0 type bond\nlink set p master bond0\nlink set q master bond0\n"
+#define BRIDGE "link add br0 type bridge\nlink set p master br0\n"
+#define BOND   "link add bond0 type bond\nlink set p master bond0\nlink set q master bond0\n"
 #define VLAN(lower, id) "link add link " lower " name " lower "." id " type vlan id " id "\n"
 #define FILTER          "link add br0 type bridge vlan_filtering 1\nlink set p master br0\n"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "common/manager/inventory/suspects.h"
 
-#define FREE_CHANGES        12 /* are reported without a pause; a new parent causes about five */
+#define FREE_CHANGES 12 /* are reported without a pause; a new parent causes about five */
 #define PAUSE_MS_PER_DEVICE 80 /* ten times the processor time of a repair */
 #define MOST_PAUSE_MS       15000
 
