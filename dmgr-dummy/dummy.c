@@ -202,7 +202,7 @@ static int delete_unmarked(struct dummy *d, const struct link_list *links, size_
 
 static int tidy(void *ctx, struct err *err)
 {
-	cleanup_link_list struct link_list found = {0};
+	cleanup_link_list struct link_list found = {};
 	struct dummy *d = ctx;
 	size_t n = 0;
 
@@ -247,7 +247,7 @@ static int set_mark(struct dummy *dummy, const struct manager_device *d, struct 
 /* Whether the link that has the name already can be the claim's. */
 static int check_adoption(struct dummy *dummy, const struct manager_device *d, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_get_named(&dummy->host.nl, d->name, &link, err) < 0) {
 		if (*link.name)
@@ -284,7 +284,7 @@ static int create(struct dummy *dummy, const struct manager_device *d, struct er
 /* Adopts a dummy link of that name which no claim has, so it can be repeated. */
 static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (create(ctx, d, err) < 0)
 		return -1;
@@ -300,7 +300,7 @@ static int setup(void *ctx, struct manager_device *d, struct device *ret, struct
 static int free_after_cni(
 	struct dummy *dummy, const struct manager_device *d, int ifindex, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (nl_link_get_by_index(&dummy->host.nl, ifindex, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 1 : -1;
@@ -315,7 +315,7 @@ static int free_after_cni(
 
 static int free_link(void *ctx, struct manager_device *d, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const int ifindex = made_link(ctx, d).ifindex;
 	struct dummy *dummy = ctx;
 	int rc = 1;

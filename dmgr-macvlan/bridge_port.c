@@ -62,7 +62,7 @@ int bridge_port_get(struct nl *host, const char *mark, struct link_info *ret, st
 int bridge_port_find_end(
 	const struct link_ends *ends, const char *mark, struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info port = {0};
+	cleanup_link_info struct link_info port = {};
 	int netns_id;
 
 	if (bridge_port_get(ends->host, mark, &port, err) < 0 ||
@@ -78,7 +78,7 @@ int bridge_port_find_end(
 
 int bridge_port_delete(struct macvlan *m, const char *mark, struct err *err)
 {
-	cleanup_link_info struct link_info port = {0};
+	cleanup_link_info struct link_info port = {};
 
 	if (bridge_port_get(&m->host.nl, mark, &port, err) == 0 &&
 		nl_link_del(&m->host.nl, port.ifindex, err) == 0)
@@ -110,7 +110,7 @@ static bool is_own_bridge(const struct child *c, const struct link_info *master)
 static int read_vlans(struct nl *host, const struct link_info *port, int bridge, int vlan,
 	struct bridge_port *ret, struct err *err)
 {
-	cleanup_bridge_ports struct bridge_ports all = {0};
+	cleanup_bridge_ports struct bridge_ports all = {};
 
 	if (nl_bridge_ports(host, bridge, (uint16_t)vlan, &all, err) < 0)
 		return -1;
@@ -122,7 +122,7 @@ static int read_vlans(struct nl *host, const struct link_info *port, int bridge,
 int bridge_port_examine(struct nl *host, const struct child *c, const struct link_info *port,
 	struct link_info *ret_bridge, const char **ret_why, struct err *err)
 {
-	struct bridge_port vlans = {0};
+	struct bridge_port vlans = {};
 
 	if (port->master &&
 		nl_link_get_by_index(host, (int)port->master, ret_bridge, err) < 0 &&
@@ -147,7 +147,7 @@ int bridge_port_examine(struct nl *host, const struct child *c, const struct lin
 /* When its address is set, a link loses its neighbors, also the permanent ones. */
 static int fix_address(struct nl *host, const struct link_info *bridge, struct err *err)
 {
-	cleanup_neighbor_list struct neighbor_list neighbors = {0};
+	cleanup_neighbor_list struct neighbor_list neighbors = {};
 
 	if (nl_neighbor_list_permanent(host, bridge->ifindex, &neighbors, err) < 0 ||
 		nl_link_set_mac(host, bridge->ifindex, bridge->mac, err) < 0)

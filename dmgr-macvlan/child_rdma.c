@@ -26,7 +26,7 @@ static int check_shared(struct nl *nl, const struct child_state *s, struct err *
 /* The adapter's own device, or else one in software on the parent. */
 static int find_device(struct macvlan *m, struct nl *nl, struct child_state *s, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct parent_rdma below;
 	struct rdma_device device;
 	int rc = 1;
@@ -74,7 +74,7 @@ char *child_rdma_note(const struct macvlan *m, const struct child_state *s)
 int child_rdma_choose(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct child_state *s = d->state;
-	cleanup_nl struct nl nl = {0};
+	cleanup_nl struct nl nl = {};
 
 	if (!d->alloc->config || !d->alloc->config->rdma.v)
 		return 0;

@@ -168,7 +168,7 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
 	bool has_flag, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0}, vlan = {0};
+	cleanup_link_info struct link_info parent = {}, vlan = {};
 	struct child_state *s = d->state;
 	struct node_ipvlan other;
 
@@ -236,7 +236,7 @@ static int choose_mac(
 static int choose_rate(const struct device_alloc *a, struct child_state *s, struct err *err)
 {
 	const char *booked = strmap_get(&a->consumed_capacity, CAPACITY_BANDWIDTH);
-	struct quantity bits = {0};
+	struct quantity bits = {};
 
 	if (booked && quantity_parse(booked, &bits, err) < 0)
 		return err_wrap(err, "capacity " CAPACITY_BANDWIDTH);
@@ -311,7 +311,7 @@ int macvlan_restore(
 /* A child that is prepared again, as after a boot, stays what it was, on the present parent of its group. */
 int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct child_state *s = d->state;
 	const bool is_new = !s->ifindex.set;
 
@@ -329,7 +329,7 @@ int macvlan_setup(void *ctx, struct manager_device *d, struct device *ret, struc
 int child_check_example(
 	struct macvlan *m, struct manager_device *d, struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info vlan = {0};
+	cleanup_link_info struct link_info vlan = {};
 	const bool was_changed = m->host.is_changed;
 	const struct child_state *s = d->state;
 	const int rc = choose(m, d, err);
@@ -347,7 +347,7 @@ int child_check_example(
 		!vlan_link_is_own(&vlan)) {
 		link_info_fini(ret);
 		*ret = vlan;
-		vlan = (struct link_info){0};
+		vlan = (struct link_info){};
 		is_lower = true;
 	}
 	if (check_options(d->alloc->config, s, ret, err) < 0)

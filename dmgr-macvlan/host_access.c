@@ -148,7 +148,7 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 static int update_routes(
 	struct macvlan *m, const char *parent, struct access *a, struct err *err)
 {
-	cleanup_address_list struct address_list own = {0};
+	cleanup_address_list struct address_list own = {};
 
 	if (nl_address_list_all(&m->host.nl, a->parent.ifindex, &own, err) < 0)
 		return -1;
@@ -274,7 +274,7 @@ char *host_access_attach(struct macvlan *m, struct child *child,
 void host_access_detach(struct macvlan *m, struct child *child)
 {
 	const bool had_routes = child->place == PLACE_POD && child->has_access;
-	cleanup_access struct access a = {0};
+	cleanup_access struct access a = {};
 	struct err err;
 
 	child->place = PLACE_NONE;
@@ -295,13 +295,13 @@ void host_access_detach(struct macvlan *m, struct child *child)
 int host_access_tidy(void *ctx, struct err *err)
 {
 	struct macvlan *m = ctx;
-	cleanup_strlist struct strlist parents = {0}, names = {0};
+	cleanup_strlist struct strlist parents = {}, names = {};
 	char name[IFNAMSIZ];
 	int rc = 0;
 
 	list_needed_parents(m, &parents);
 	for (size_t i = 0; rc == 0 && i < parents.n; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (read_parent(m, parents.v[i], &link, err) == 0) {
 			host_link_name(link.ifindex, name);
@@ -351,7 +351,7 @@ static int find_children(struct macvlan *m, const char *parent, struct err *err)
 /* The kernel deletes all children with their parent, and the host's macvlan, too. */
 static void doubt_children(struct macvlan *m, const char *parent)
 {
-	cleanup_access struct access a = {0};
+	cleanup_access struct access a = {};
 	struct err err;
 
 	if (nl_link_get(&m->host.nl, parent, &a.parent, &err) == 0 &&
@@ -365,7 +365,7 @@ static void doubt_children(struct macvlan *m, const char *parent)
 
 static int converge_parent(struct macvlan *m, const char *parent, struct err *err)
 {
-	cleanup_access struct access a = {0};
+	cleanup_access struct access a = {};
 
 	if (!host_access_is_needed(m, parent))
 		return read_parent(m, parent, &a.parent, err);
@@ -377,7 +377,7 @@ static int converge_parent(struct macvlan *m, const char *parent, struct err *er
 
 bool host_access_converge(struct macvlan *m, struct device_list *inventory)
 {
-	cleanup_strlist struct strlist parents = {0};
+	cleanup_strlist struct strlist parents = {};
 	bool again = false;
 	struct err err;
 

@@ -65,7 +65,7 @@ int host_link_get(struct nl *host, int parent_ifindex, struct link_info *ret, st
  * in it because VLAN interfaces have the address of their adapter. */
 static int create_host_link(struct nl *host, const struct link_info *parent, struct err *err)
 {
-	static const uint8_t key[SIPHASH_KEY_SIZE] = {0};
+	static const uint8_t key[SIPHASH_KEY_SIZE] = {};
 	cleanup_free char *seed = xasprintf("%s %d", parent->mac, parent->ifindex);
 	const uint64_t hash = siphash24(key, seed, strlen(seed));
 	char name[IFNAMSIZ], mac[VF_MAC_SIZE];
@@ -77,7 +77,7 @@ static int create_host_link(struct nl *host, const struct link_info *parent, str
 		.netns_fd = -1,
 		.group = GROUP_HOST_LINKS,
 		.mode = MACVLAN_MODE_BRIDGE,
-		.sources = &(const struct strlist){0},
+		.sources = &(const struct strlist){},
 	};
 
 	host_link_name(parent->ifindex, name);
@@ -124,7 +124,7 @@ int host_link_open(struct nl *host, const struct link_info *parent, bool renews_
 
 int host_links_delete_others(struct nl *host, const struct strlist *names, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 
 	if (nl_link_list_kind(host, "macvlan", &links, err) < 0)
 		return -1;

@@ -34,7 +34,7 @@ static struct ip_prefix choose_source(
 		if (has_subnet(a) && ip_prefix_has(&a->local, address))
 			return ip_prefix_host(&a->local);
 	}
-	return (struct ip_prefix){0};
+	return (struct ip_prefix){};
 }
 
 static void want_route(struct host_routes *to, const struct child *child,
@@ -115,7 +115,7 @@ static struct host_route *find_route(
 static int refuse_gateways(
 	struct nl *host, int parent, const struct host_routes *routes, struct err *err)
 {
-	cleanup_route_list struct route_list hops = {0};
+	cleanup_route_list struct route_list hops = {};
 
 	if (routes->n && nl_route_list_hops(host, parent, &hops, err) < 0)
 		return -1;
@@ -133,7 +133,7 @@ static int refuse_gateways(
 static int delete_other_routes(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
-	cleanup_route_list struct route_list present = {0};
+	cleanup_route_list struct route_list present = {};
 
 	if (nl_route_list_hops(host, link, &present, err) < 0)
 		return -1;
@@ -165,7 +165,7 @@ static void refuse_routed_elsewhere(
 static int delete_other_neighbors(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
-	cleanup_neighbor_list struct neighbor_list present = {0};
+	cleanup_neighbor_list struct neighbor_list present = {};
 
 	if (nl_neighbor_list_permanent(host, link, &present, err) < 0)
 		return -1;

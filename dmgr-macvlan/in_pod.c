@@ -55,7 +55,7 @@ static bool needs_mtu_limit(const struct child_state *s)
 
 static bool has_index(struct nl *nl, int ifindex)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err none;
 
 	return nl_link_get_by_index(nl, ifindex, &link, &none) == 0;
@@ -190,7 +190,7 @@ static void forget_earlier_mtus(struct child *child, struct rec_int mtu)
 static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct child *known = child_find(m, d->mark);
 	const struct child_state *s = d->state;
 	struct new_child child = describe_child(s, if_name);
@@ -248,7 +248,7 @@ static int plan_ethtool(struct manager_device *d, struct err *err)
 static int add_stand_in(struct macvlan *m, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err)
 {
-	cleanup_link_info struct link_info lower = {0}, veth = {0};
+	cleanup_link_info struct link_info lower = {}, veth = {};
 	const struct child_state *s = d->state;
 	struct child_state of_vlan = {
 		.type = {CHILD_VLAN, true}, .vlan = s->vlan, .parent = s->parent};
@@ -338,7 +338,7 @@ static char *join_notes(const struct macvlan *m, const struct child_state *s,
 static int connect_port(struct macvlan *m, struct manager_device *d, struct child *child,
 	struct link_info *ret_bridge, struct err *err)
 {
-	cleanup_link_info struct link_info port = {0};
+	cleanup_link_info struct link_info port = {};
 	struct nl *host = &m->host.nl;
 	const char *why;
 	int rc;
@@ -376,10 +376,10 @@ static int limit_mtu(struct nl *pod, const struct manager_device *d,
 static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_device *d,
 	const struct device_attach *a, const struct link_info *parent)
 {
-	struct parent_mtu mtu = {0};
+	struct parent_mtu mtu = {};
 
 	if (!a->change || !strlist_has(&a->change->paths, "interface.mtu"))
-		return (struct rec_int){0};
+		return (struct rec_int){};
 	if (parent->ifindex)
 		return (struct rec_int){parent->numbers[LINK_MTU], true};
 	(void)macvlan_view(m, d, &mtu);
@@ -401,11 +401,11 @@ static int complete(struct macvlan *m, struct manager_device *d, struct child *c
 {
 	cleanup_free char *of_rate = limit_rate(ends.pod, d->state, child, link);
 	cleanup_free char *of_access = NULL;
-	cleanup_neighbor_list struct neighbor_list of_node = {0};
+	cleanup_neighbor_list struct neighbor_list of_node = {};
 	struct link_origin origin = origin_of(d);
 	const struct child_state *s = d->state;
 	cleanup_free struct packed *state = NULL;
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	const bool is_port = child->type == CHILD_BRIDGE;
 	bool stays_down, returns_device;
 	struct rec_int mtu;
@@ -496,7 +496,7 @@ static int find_in_pod(const struct manager_device *d, const struct device_attac
 int macvlan_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct child_state *s = d->state;
 	struct child *child = child_find(ctx, d->mark);
 	int found;

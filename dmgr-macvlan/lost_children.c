@@ -69,7 +69,7 @@ static bool has_other_mac(const struct child *c, const char *mac)
 
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct err err;
 
 	c->parent_ifindex = ifindex;
@@ -101,7 +101,7 @@ int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, s
 static int examine_port(
 	struct macvlan *m, struct child *c, const char **ret_why, struct err *err)
 {
-	cleanup_link_info struct link_info port = {0}, bridge = {0};
+	cleanup_link_info struct link_info port = {}, bridge = {};
 	int rc;
 
 	if (child_read_port(m, c, &port, err) < 0) {
@@ -182,7 +182,7 @@ static int read_parent_of_link(
 
 static void follow_name(struct macvlan *m, struct child *c)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct err gone;
 
 	if (!*c->group || !c->parent_ifindex || read_parent_of_link(m, c, &parent, &gone) < 0 ||
@@ -202,14 +202,14 @@ void children_follow_names(struct macvlan *m)
 
 uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu)
 {
-	cleanup_link_info struct link_info lower = {0};
+	cleanup_link_info struct link_info lower = {};
 	struct child *c = child_find(ctx, d->mark);
 	struct macvlan *m = ctx;
 	struct err gone;
 
 	if (!c)
 		return 0;
-	c->parent_mtu.now = (struct rec_int){0};
+	c->parent_mtu.now = (struct rec_int){};
 	if (c->parent_ifindex &&
 		nl_link_get_by_index(&m->host.nl, c->parent_ifindex, &lower, &gone) == 0) {
 		c->parent_mtu.now = (struct rec_int){lower.numbers[LINK_MTU], true};
@@ -250,7 +250,7 @@ static int explain_loss(const struct child_state *s, const struct link_info *par
 static int read_lower(struct macvlan *m, const struct child *c, const char *parent,
 	struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info vlan = {0};
+	cleanup_link_info struct link_info vlan = {};
 	int rc;
 
 	if (!*parent)
@@ -264,7 +264,7 @@ static int read_lower(struct macvlan *m, const struct child *c, const char *pare
 		return 0;
 	link_info_fini(ret);
 	*ret = vlan;
-	vlan = (struct link_info){0};
+	vlan = (struct link_info){};
 	return rc;
 }
 
@@ -280,7 +280,7 @@ static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct
 	if (read_lower(m, c, parent, ret, err) == 0 && ret->up)
 		return 0;
 	link_info_fini(ret);
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	link_reports_watch_all(m->links_fd);
 	if (read_lower(m, c, parent, ret, err) < 0 && err->kind != ERR_NOT_FOUND)
 		return -1;
@@ -290,7 +290,7 @@ static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct
 
 static bool lacks_ipv6_address(struct macvlan *m, const struct device_alloc *a)
 {
-	cleanup_strlist struct strlist present = {0};
+	cleanup_strlist struct strlist present = {};
 	struct err gone;
 
 	if (link_addresses_at_place(&m->host.nl, a->link, &present, &gone) < 0)
@@ -327,7 +327,7 @@ static void see_missed_mtu(struct macvlan *m, const struct device_alloc *a, stru
 static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct child *c,
 	struct device_verdict *ret)
 {
-	cleanup_link_info struct link_info lower = {0};
+	cleanup_link_info struct link_info lower = {};
 	struct err gone;
 
 	if (!c->lost_ipv6 ||
@@ -356,7 +356,7 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 static int verify_port(struct macvlan *m, struct manager_device *d, struct child *c,
 	struct device_verdict *ret, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	const struct child_state *s = d->state;
 	const char *why = NULL;
 	struct err unfit;
@@ -384,7 +384,7 @@ static int verify_port(struct macvlan *m, struct manager_device *d, struct child
 int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0}, parent = {0};
+	cleanup_link_info struct link_info link = {}, parent = {};
 	const struct child_state *s = d->state;
 	struct child *c = child_find(ctx, d->mark);
 	struct macvlan *m = ctx;

@@ -77,9 +77,9 @@ int node_ipvlan_find(struct manager_host *host, const struct link_info *parent,
 	struct ipvlan_search s = {parent, child, ret};
 	const struct far_child_search search = {
 		.kind = "ipvlan", .max_ms = FAR_SEARCH_MS, .each = on_far_ipvlan, .ctx = &s};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
-	*ret = (struct node_ipvlan){0};
+	*ret = (struct node_ipvlan){};
 	/* the kernel makes the child of an ipvlan interface its sibling */
 	if (is_ipvlan(parent)) {
 		*ret = ipvlan_of(parent, false);
@@ -154,7 +154,7 @@ int vlan_name_ways(struct err *err)
 static int check_vlan(
 	struct nl *host, const struct link_info *parent, uint16_t vlan, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 
 	if (node_vlans_read(host, &links, err) < 0)
 		return -1;

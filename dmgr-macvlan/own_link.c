@@ -23,6 +23,6 @@ int own_link_raise_mtu(struct nl *host, const struct link_info *parent, struct l
 	if (nl_link_set_number(host, ifindex, LINK_MTU, mtu, err) < 0 && err->sys != ERANGE)
 		return -1;
 	link_info_fini(link);
-	*link = (struct link_info){0};
+	*link = (struct link_info){};
 	return nl_link_get_by_index(host, ifindex, link, err);
 }

@@ -79,7 +79,7 @@ static bool leads_to_namespace(const struct link_info *link)
 static void find_matches(
 	const struct link_list *links, const char *pattern, struct matches *ret)
 {
-	struct matches all = {0};
+	struct matches all = {};
 	bool has_own = false;
 
 	LIST_FOR_EACH (const struct link_info, link, links)
@@ -97,7 +97,7 @@ static int choose_match(
 	const struct link_list *links, struct parent_choice *choice, struct err *err)
 {
 	cleanup_buf struct buf names = BUF_INIT;
-	struct matches found = {0};
+	struct matches found = {};
 
 	find_matches(links, choice->iface->parent, &found);
 	for (size_t i = 0; i < MIN(found.n, (size_t)MAX_SHOWN); i++)
@@ -133,7 +133,7 @@ static void recall_default(struct macvlan *m, bool has_route)
 
 static bool node_is_on(struct macvlan *m, const struct link_info *link)
 {
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 	struct err none;
 
 	if (link->master ||
@@ -180,7 +180,7 @@ static bool find_former(
 /* Returns 1 if the route has moved a moment ago. */
 static int follow_default(struct macvlan *m, struct device_list *inventory, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0}, former = {0};
+	cleanup_link_info struct link_info link = {}, former = {};
 	struct default_parent *p = &m->default_parent;
 	cleanup_free char *note = NULL;
 	bool can_stay;
@@ -284,7 +284,7 @@ void parent_lack(struct macvlan *m, struct device_list *inventory,
 
 int parent_choices_update(struct macvlan *m, struct device_list *inventory, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	const int rc = read_node(m, &links, inventory, err);
 	struct err why;
 
@@ -315,7 +315,7 @@ static const struct parent_choice *find_choice(
 /* The inventory follows the kernel after a pause, in which another link may have got the name. */
 static bool is_current(struct macvlan *m, const struct parent_choice *choice)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err none;
 
 	return choice && *choice->name &&
@@ -337,7 +337,7 @@ bool parent_of_group(struct macvlan *m, const char *group, char out[static IFNAM
 {
 	const struct macvlan_iface *iface = iface_of_group(m, group);
 	const struct parent_choice *choice = find_choice(m, iface);
-	struct device_list notes = {0};
+	struct device_list notes = {};
 	struct err err;
 
 	if (!iface)

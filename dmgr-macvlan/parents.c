@@ -27,7 +27,7 @@
  * frames before the master, whose VLAN that then no longer is (__netif_receive_skb_core(), net/core/dev.c). */
 static int check_master(struct nl *host, const struct link_info *link, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 
 	if (!link->master || nl_link_get_by_index(host, (int)link->master, &master, err) < 0 ||
 		master.vrf_table)
@@ -41,7 +41,7 @@ static int check_master(struct nl *host, const struct link_info *link, struct er
 static int check_link(
 	struct nl *host, bool is_passthru, const struct link_info *link, struct err *err)
 {
-	cleanup_uppers struct uppers uppers = {0};
+	cleanup_uppers struct uppers uppers = {};
 
 	if (!link_is_ethernet(link))
 		return err_set(err, ERR_INVALID, "is no Ethernet interface");
@@ -84,7 +84,7 @@ static int check_node_vlan(struct nl *host, const struct child_state *s,
 int lower_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 
 	if (!child_is_on_vlan(s))
 		return parent_open(m, s, ret, err);
@@ -139,8 +139,8 @@ static bool is_port_of(const void *ifindex, const struct link_info *link)
 static void read_adapters(
 	struct macvlan *m, const struct link_info *link, int depth, struct parent *to)
 {
-	cleanup_link_list struct link_list ports = {0};
-	cleanup_link_info struct link_info lower = {0};
+	cleanup_link_list struct link_list ports = {};
+	cleanup_link_info struct link_info lower = {};
 	struct pci_function one;
 	struct err none;
 
@@ -215,7 +215,7 @@ static void look(
 /* Children are restored before the first inventory. */
 const struct parent *parent_find(struct macvlan *m, const char *name)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct parent *known = LIST_FIND(&m->parents, name, name);
 	struct parent parent;
 	struct err none;
@@ -419,7 +419,7 @@ static int check_other_entries(
 
 static void offer(struct offering *o, struct parent_choice *choice)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct macvlan_iface *iface = choice->iface;
 	struct child_state s = child_state_of(iface);
 	const struct parent *shown;
@@ -500,7 +500,7 @@ static bool is_configured(const struct macvlan *m, const struct link_report *rep
 /* The kernel's report of a changed link lacks vlan_filtering, so the bridge is read. */
 static bool stops_filtering(struct macvlan *m, const struct parent *p)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err gone;
 
 	return p->filters_vlans &&

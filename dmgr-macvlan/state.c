@@ -36,7 +36,7 @@ static struct packed *attributes_of(const struct child_state *s, const struct pa
 {
 	const enum child_mode usual = s->type.v == CHILD_IPVLAN ? MODE_L2 : MODE_BRIDGE;
 	struct pci_surroundings around = PCI_SURROUNDINGS_INIT;
-	struct attributes a = {0};
+	struct attributes a = {};
 
 	attribute_put_text(&a, "kernelIfName", s->if_name);
 	attribute_put_text(&a, "parentIfName", s->parent);

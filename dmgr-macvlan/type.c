@@ -341,7 +341,7 @@ static int choose_type(
 		s->type.v = types[wanted];
 	}
 	s->type.set = true;
-	s->host_access = (struct rec_bool){0};
+	s->host_access = (struct rec_bool){};
 	if (s->type.v != CHILD_VLAN || s->vlan.set)
 		return 0;
 	if (config && config->vlan.v) {
@@ -402,7 +402,7 @@ static int check_parameters(
 	const struct candidate *d, const struct device_config *config, struct err *err)
 {
 	const struct interface_options *i = config_interface(config);
-	struct child_state s = {0};
+	struct child_state s = {};
 	int rc;
 
 	if (i->type.set && i->type.v == INTERFACE_PASSTHROUGH)

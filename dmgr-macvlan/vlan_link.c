@@ -48,7 +48,7 @@ const struct link_info *vlan_link_find(
 int vlan_link_get(
 	struct nl *host, int parent_ifindex, int vlan, struct link_info *ret, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	const struct link_info *link;
 
 	if (nl_link_list_kind(host, "vlan", &links, err) < 0)
@@ -86,7 +86,7 @@ int vlan_link_check(struct nl *host, const struct link_list *links,
 static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
 	const struct child_state *s, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	char name[IFNAMSIZ];
 	const struct new_child child = {
 		.kind = "vlan",
@@ -137,7 +137,7 @@ static int filter_received(struct nl *host, int ifindex, enum child_type type, s
 static int filter_sent_beside_macvlans(
 	struct nl *host, const struct link_info *link, struct err *err)
 {
-	uint8_t mac[LINK_MAC_SIZE / 3] = {0};
+	uint8_t mac[LINK_MAC_SIZE / 3] = {};
 
 	(void)nl_parse_mac(link->mac, mac);
 	const uint32_t head = (uint32_t)mac[0] << 24 | (uint32_t)mac[1] << 16 |
@@ -222,7 +222,7 @@ static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 int vlan_link_try(struct nl *nl, const struct link_info *parent, const char *name,
 	enum child_type type, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	return nl_link_get(nl, name, &link, err) < 0
 		       ? -1
@@ -232,7 +232,7 @@ int vlan_link_try(struct nl *nl, const struct link_info *parent, const char *nam
 int vlan_link_open(struct macvlan *m, const struct link_info *parent,
 	const struct child_state *s, struct link_info *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct nl *host = &m->host.nl;
 	const int vlan = (int)s->vlan.v;
 
@@ -262,7 +262,7 @@ static struct child *find_user(
 
 static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 	struct child *user;
 
 	if (link->lower &&
@@ -283,7 +283,7 @@ static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err 
 /* Its children in pods go with a link, so none is deleted before statd has named them. */
 int vlan_links_tidy(struct macvlan *m, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 
 	if (m->is_restored && nl_link_list_kind(&m->host.nl, "vlan", &links, err) < 0)
 		return -1;

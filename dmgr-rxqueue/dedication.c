@@ -42,7 +42,7 @@ static void lack(struct round *round, const struct adapter *a, struct err *err)
 static int converge_rss(struct round *round, struct adapter *a, struct err *err)
 {
 	struct rxqueue *r = round->r;
-	cleanup_queue_list struct queue_list queues = {0};
+	cleanup_queue_list struct queue_list queues = {};
 	struct queue_set apart = a->held;
 	struct rss_task task = {&r->host.nl, a->link->name, 0, &apart, a->recorded->rss};
 	const unsigned count = a->iface ? (unsigned)a->iface->count.v : 0;
@@ -63,7 +63,7 @@ static int converge_split(struct round *round, struct adapter *a, struct err *er
 	const struct split_record *was = a->recorded->split;
 	const bool is_wanted = a->iface && a->iface->header_split.v;
 	const struct ethtool_link link = rxqueue_ethtool(round->r, a->link->name);
-	struct split_record next = was ? *was : (struct split_record){0};
+	struct split_record next = was ? *was : (struct split_record){};
 	int rc = 0;
 
 	if (!was && !is_wanted)
@@ -115,7 +115,7 @@ static void converge(
 static void converge_index(struct round *round, int ifindex)
 {
 	const struct adapter_record *recorded = record_find(&round->recorded, ifindex);
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err = ERR_INIT;
 	struct adapter_record copy;
 
@@ -149,7 +149,7 @@ int dedication_converge(struct rxqueue *r, struct device_list *inventory)
 	read_record(r->host.record, &round.recorded);
 	/* an adapter whose queues cannot be offered is not changed */
 	for (size_t i = 0; r->ethtool.id && i < r->config.ifaces.n; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		struct err err; /* the inventory has it */
 
 		if (nl_link_get(&r->host.nl, r->config.ifaces.v[i].if_name, &link, &err) == 0)

@@ -33,7 +33,7 @@ static void look_at_port(struct rxqueue *r, const struct link_info *link, struct
 {
 	const struct ethtool_link ethtool = rxqueue_ethtool(r, link->name);
 	const struct port *before = find_port(r, link->ifindex);
-	struct queue_set named = {0};
+	struct queue_set named = {};
 	struct err ignored;
 	const int can_steer = rules_are_on(&r->host.nl, link->name, &ignored);
 
@@ -57,7 +57,7 @@ static void look_at_port(struct rxqueue *r, const struct link_info *link, struct
 /* Shares are restored before the first inventory. */
 const struct nic *inventory_nic(struct rxqueue *r, const struct manager_device *d)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct port *known;
 	struct port port;
 	struct err none;
@@ -77,7 +77,7 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 	unsigned n, unsigned count, struct device_list *inventory, json_t *reserved,
 	struct err *err)
 {
-	cleanup_traffic struct traffic traffic = {0};
+	cleanup_traffic struct traffic traffic = {};
 	struct err why;
 
 	if (r->host.plans) { /* the real manager takes the node's traffic off these queues first */
@@ -121,8 +121,8 @@ static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct por
 	struct device_list *inventory, struct err *err)
 {
 	struct device *device = &inventory->devices.v[inventory->devices.n];
-	cleanup_queue_list struct queue_list queues = {0};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_queue_list struct queue_list queues = {};
+	cleanup_link_info struct link_info link = {};
 	const unsigned count = (unsigned)iface->count.v;
 	struct rxqueue_state state = {.if_name = link.name};
 	int rc;

@@ -32,18 +32,18 @@
 static int find_lease(struct rxqueue *r, const struct rxqueue_state *s, int ifindex,
 	struct queue_lease *ret, struct err *err)
 {
-	cleanup_queue_list struct queue_list queues = {0};
+	cleanup_queue_list struct queue_list queues = {};
 
 	if (queues_list(&r->queues, ifindex, &queues, err) < 0)
 		return -1;
-	*ret = s->queue.v < queues.n ? queues.leases[s->queue.v] : (struct queue_lease){0};
+	*ret = s->queue.v < queues.n ? queues.leases[s->queue.v] : (struct queue_lease){};
 	return 0;
 }
 
 int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct queue_lease lease;
 
 	if (share_find_link(r, d, &link, err) < 0 || find_lease(r, s, link.ifindex, &lease, err) < 0)
@@ -60,8 +60,8 @@ static int delete_netkit(struct rxqueue *r, const struct manager_device *d, cons
 {
 	const struct rxqueue_state *s = d->state;
 	struct netkit_place at = {.host = ends->host, .netns_fd = ends->pod_netns_fd, .name = if_name};
-	cleanup_link_info struct link_info adapter = {0};
-	cleanup_queue_list struct queue_list queues = {0};
+	cleanup_link_info struct link_info adapter = {};
+	cleanup_queue_list struct queue_list queues = {};
 	int rc;
 
 	if (nl_netns_number(ends->host, ends->pod_netns_fd, &at.netns_id, err) < 0)
@@ -194,7 +194,7 @@ static int attach(struct rxqueue *r, const struct manager_device *d, const struc
 	const struct link_ends *ends, struct leasing *l, struct device_attach_result *ret, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
-	struct reservation unknown = {0}, *own = reservation_of_share(r, d);
+	struct reservation unknown = {}, *own = reservation_of_share(r, d);
 	struct err ignored;
 	int rc;
 

@@ -68,7 +68,7 @@ static bool holds_a_lease(
 int netkit_delete(
 	const struct netkit_place *at, const struct queue_list *queues, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	int rc;
 
 	if (netkit_find(at, &link, err) < 0)

@@ -90,7 +90,7 @@ int queues_list(struct queues *q, int ifindex, struct queue_list *ret, struct er
 void queue_list_fini(struct queue_list *list)
 {
 	free(list->leases);
-	*list = (struct queue_list){0};
+	*list = (struct queue_list){};
 }
 
 void queue_set_add(struct queue_set *set, unsigned queue)

@@ -43,5 +43,5 @@ void record_add(struct rxqueue_record *record, struct adapter_record *adapter)
 	if (!adapter->rss && !adapter->split)
 		return;
 	LIST_ADD(&record->adapters, *adapter);
-	*adapter = (struct adapter_record){0};
+	*adapter = (struct adapter_record){};
 }

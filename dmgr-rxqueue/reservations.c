@@ -21,7 +21,7 @@ static bool may_be_renamed(const void *reservation, const struct link_info *link
 static int find_by_mac(
 	struct nl *nl, const struct reservation *v, struct link_info *ret, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 
 	if (v->mac && !v->is_followed &&
 		nl_link_find_all(nl, may_be_renamed, v, &links, err) < 0)
@@ -65,7 +65,7 @@ bool reservations_locate(struct rxqueue *r)
 	bool has_all = true;
 
 	for (size_t i = 0; i < r->reservations.n; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		struct err err;
 
 		if (reservation_find_link(r, &r->reservations.v[i], &link, &err) < 0)
@@ -135,7 +135,7 @@ struct reservation *reservation_add(
 	const struct rxqueue_state *s = d->state;
 	struct reservation *own = reservation_of_share(r, d);
 	struct reservation v = {.if_name = s->if_name, .mac = s->mac, .queue = queue};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct reservation *owner;
 	struct err missing;
 

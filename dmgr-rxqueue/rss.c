@@ -69,7 +69,7 @@ static bool is_nodes(const struct rss_task *task, uint32_t queue)
 static bool take_out(const struct rss_task *task, struct table *t)
 {
 	cleanup_free uint32_t *others = xcalloc(task->n_queues + 1, sizeof(*others));
-	struct queue_set used = {0};
+	struct queue_set used = {};
 	unsigned n = 0, n_changed = 0;
 
 	for (unsigned i = 0; i < t->n; i++)
@@ -110,7 +110,7 @@ struct rss_record *rss_record_copy(const struct rss_record *r)
 int rss_converge(const struct rss_task *task, struct rss_record **ret, struct err *err)
 {
 	const struct rss_record *r = task->recorded;
-	cleanup_table struct table now = {0}, wanted = {0};
+	cleanup_table struct table now = {}, wanted = {};
 	cleanup_free char *was = NULL;
 	int rc = table_read(task->nl, task->if_name, 0, &now, err);
 	bool is_ours;
@@ -144,7 +144,7 @@ int rss_converge(const struct rss_task *task, struct rss_record **ret, struct er
 int rss_named(struct nl *nl, const char *if_name, uint32_t context, struct queue_set *ret,
 	struct err *err)
 {
-	cleanup_table struct table t = {0};
+	cleanup_table struct table t = {};
 
 	if (table_read(nl, if_name, context, &t, err) < 0)
 		return -1;

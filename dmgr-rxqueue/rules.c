@@ -238,7 +238,7 @@ int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err
 void rules_fini(struct rules *rules)
 {
 	free(rules->v);
-	*rules = (struct rules){0};
+	*rules = (struct rules){};
 }
 
 /* --- writing ------------------------------------------------------------------------------ */

@@ -94,7 +94,7 @@ static int converge(struct selftest *t, const struct queue_set *apart,
 static enum verdict take_queue_out(
 	struct selftest *t, struct rss_record **record, struct err *err)
 {
-	struct queue_set apart = {0}, named = {0};
+	struct queue_set apart = {}, named = {};
 
 	queue_set_add(&apart, t->n_queues - 1);
 	if (converge(t, &apart, record, err) < 0)
@@ -140,7 +140,7 @@ static enum verdict check_rss(
 static int is_listed(
 	struct selftest *t, const struct flow *flow, uint32_t location, struct err *err)
 {
-	cleanup_rules struct rules rules = {0};
+	cleanup_rules struct rules rules = {};
 
 	if (rules_read(&t->nl, t->link.name, &rules, err) < 0)
 		return -1;
@@ -153,7 +153,7 @@ static int is_listed(
 static enum verdict check_rule(struct selftest *t, const struct check *check, struct err *err)
 {
 	struct flow flow = {.protocol = check->protocol, .port = check->protocol ? PORT : 0};
-	cleanup_rules struct rules rules = {0};
+	cleanup_rules struct rules rules = {};
 	int rc = rules_are_on(&t->nl, t->link.name, err);
 	const struct rule *added;
 
@@ -239,8 +239,8 @@ static const struct check checks[] = {
 
 static enum verdict find_queue(struct selftest *t, struct err *err)
 {
-	cleanup_queue_list struct queue_list queues = {0};
-	struct queue_set named = {0};
+	cleanup_queue_list struct queue_list queues = {};
+	struct queue_set named = {};
 
 	if (queues_list(&t->queues, t->link.ifindex, &queues, err) < 0)
 		return t->queues.family ? VERDICT_FAILED : VERDICT_SKIPPED;
@@ -273,7 +273,7 @@ static void run_check(
 
 static int run_checks(struct selftest *t)
 {
-	struct selftest_report report = {0};
+	struct selftest_report report = {};
 	struct ethtool_driver driver;
 	struct err err = ERR_INIT;
 	const enum verdict verdict = find_queue(t, &err);
@@ -316,7 +316,7 @@ static const struct cli cli = {
 
 int selftest_main(int argc, char **argv)
 {
-	struct selftest t = {0};
+	struct selftest t = {};
 	struct err err = ERR_INIT;
 	int first, status = EXIT_FAILURE;
 

@@ -103,8 +103,8 @@ static int choose(struct rxqueue *r, const struct manager_device *d, const struc
 {
 	const struct reservation *own = reservation_of_share(r, d);
 	const struct rxqueue_state *s = d->state;
-	cleanup_queue_list struct queue_list queues = {0};
-	cleanup_traffic struct traffic traffic = {0};
+	cleanup_queue_list struct queue_list queues = {};
+	cleanup_traffic struct traffic traffic = {};
 	struct err why = ERR_INIT;
 
 	if (own) {
@@ -167,7 +167,7 @@ static int check_netkit(const struct rxqueue *r, const struct manager_device *d,
 
 static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	unsigned queue = 0;
 
 	if (check_share(d, err) < 0 || check_netkit(ctx, d, err) < 0 || share_find_link(ctx, d, &link, err) < 0 ||

@@ -102,7 +102,7 @@ static void put_nic(struct attributes *attributes, const struct nic *nic)
 
 static struct packed *attributes_of(const struct rxqueue_state *s, const struct nic *nic)
 {
-	struct attributes a = {0};
+	struct attributes a = {};
 
 	attribute_put_text(&a, "ifName", s->if_name);
 	attribute_put_text(&a, "kernelIfName", s->if_name);

@@ -27,7 +27,7 @@ static struct flow flow_to(const struct manager_device *d, const char *ip)
 
 struct flows steering_flows(const struct manager_device *d)
 {
-	struct flows flows = {0};
+	struct flows flows = {};
 
 	if (config_steers(d->alloc->config))
 		for (; flows.n < learnt_of(d->alloc->config)->pod_ips.n; flows.n++)
@@ -108,7 +108,7 @@ int steering_add(const struct manager_device *d, const char *if_name, struct flo
 	const struct rxqueue_state *s = d->state;
 	const uint32_t queue = (uint32_t)s->queue.v;
 	const struct flows flows = steering_flows(d);
-	cleanup_rules struct rules rules = {0};
+	cleanup_rules struct rules rules = {};
 	struct err ignored;
 	size_t n_before;
 
@@ -142,8 +142,8 @@ int steering_remove(struct rxqueue *r, const struct manager_device *d, struct er
 	const struct reservation *own = reservation_of_share(r, d);
 	const uint32_t queue = (uint32_t)s->queue.v;
 	const struct flows flows = steering_flows(d), *earlier = own ? &own->flows : &none;
-	cleanup_rules struct rules rules = {0};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_rules struct rules rules = {};
+	cleanup_link_info struct link_info link = {};
 
 	if (!s->prepared.v || flows.n + earlier->n == 0)
 		return 0;

@@ -93,7 +93,7 @@ int rxqueue_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
 {
 	struct reservation *v = reservation_of_share(ctx, d);
-	cleanup_adapter_now struct adapter_now adapter = {0};
+	cleanup_adapter_now struct adapter_now adapter = {};
 
 	if (!v)
 		return 0;
@@ -108,7 +108,7 @@ int rxqueue_verify(
 /* Checks the reservations from first on that are on its adapter. Returns as verify_reservations(). */
 static bool verify_adapter(struct rxqueue *r, size_t first)
 {
-	cleanup_adapter_now struct adapter_now adapter = {0};
+	cleanup_adapter_now struct adapter_now adapter = {};
 	const int ifindex = r->reservations.v[first].ifindex;
 	bool again = false;
 	struct err err;
@@ -117,7 +117,7 @@ static bool verify_adapter(struct rxqueue *r, size_t first)
 		return true;
 	for (size_t i = first; i < r->reservations.n; i++) {
 		const struct reservation *v = &r->reservations.v[i];
-		struct device_verdict verdict = {0};
+		struct device_verdict verdict = {};
 
 		if (i > first && v->ifindex != ifindex)
 			continue;

@@ -59,9 +59,9 @@ int zero_copy_check(
 	struct rxqueue *r, const struct link_info *link, const char *no_lease, struct err *err)
 {
 	const struct ethtool_link ethtool = rxqueue_ethtool(r, link->name);
-	cleanup_strlist struct strlist missing = {0};
+	cleanup_strlist struct strlist missing = {};
 	cleanup_free char *text = NULL;
-	struct split_record split = {0};
+	struct split_record split = {};
 	struct err ignored;
 
 	if (no_lease || !r->queues.can_lease)
@@ -117,7 +117,7 @@ static bool is_link_to_node(const void *ctx UNUSED, const struct link_info *link
 
 static bool is_on_bridge(struct nl *host, const struct link_info *in_pod)
 {
-	cleanup_link_info struct link_info peer = {0}, master = {0};
+	cleanup_link_info struct link_info peer = {}, master = {};
 	struct err unknown;
 
 	return nl_link_get_by_index(host, (int)in_pod->far_lower, &peer, &unknown) == 0 &&
@@ -130,7 +130,7 @@ static bool is_on_bridge(struct nl *host, const struct link_info *in_pod)
  * of the virtual devices only netkit transmits such a packet (validate_xmit_unreadable_skb(), net/core/dev.c). */
 static const char *find_dropping_device(struct nl *host, int netns_id)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	const char *kind = NULL;
 	struct err unknown;
 

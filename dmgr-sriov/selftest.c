@@ -77,14 +77,14 @@ struct selftest {
 /* Chooses the last function that has a link and that the node does not use. */
 static int choose_function(struct selftest *t, const struct pci_pf *pf, struct err *err)
 {
-	cleanup_uppers struct uppers uppers = {0};
+	cleanup_uppers struct uppers uppers = {};
 	struct nl *host = &t->s.host.nl;
 	struct err unfit;
 
 	if (uppers_read(host, &uppers, err) < 0)
 		return -1;
 	ARRAY_FOR_EACH (const struct pci_vf, vf, t->s.scan.vfs, t->s.scan.n_vfs) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (vf->why || strcmp(vf->pf_addr, pf->addr) != 0 ||
 			(pci_driver_has_no_link(vf->driver) &&
@@ -108,7 +108,7 @@ static int choose_function(struct selftest *t, const struct pci_pf *pf, struct e
 static int check_port_is_up(
 	struct selftest *t, const char *if_name, struct pci_pf *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (strlen(if_name) >= LINK_ALTNAME_SIZE)
 		return err_set(err, ERR_INVALID, "no interface has so long a name");
@@ -200,10 +200,10 @@ static void selftest_close(struct selftest *t)
 /* Describes port and link, one setting a line. A port that shows no address may learn that of its link at any time. */
 static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
-	struct link_origin origin = {0};
+	cleanup_link_info struct link_info link = {};
+	struct link_origin origin = {};
 	struct nl *host = &t->s.host.nl;
-	struct vf_port port = {0};
+	struct vf_port port = {};
 	cleanup_buf struct buf text = BUF_INIT;
 	char *saved;
 	int rc;
@@ -234,7 +234,7 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 
 static int check_as_before(struct selftest *t, const struct strlist *before, struct err *err)
 {
-	cleanup_strlist struct strlist after = {0};
+	cleanup_strlist struct strlist after = {};
 	int rc = describe(t, &after, err);
 
 	for (size_t i = 0; rc == 0 && i < MAX(before->n, after.n); i++) {
@@ -266,7 +266,7 @@ static void keep_device(struct device_alloc *a, struct device *next)
 static int advance(
 	struct selftest *t, struct device_alloc *a, manager_device_op *op, struct err *err)
 {
-	struct device next = {0};
+	struct device next = {};
 	const int rc = manager_device_run(&sriov_ops, &t->s, &t->s.host, a, op, &next, err);
 
 	if (rc >= 0)
@@ -300,8 +300,8 @@ static int give_rdma(
 	char *addresses[] = {(char[]){POD_ADDRESS}};
 	const struct device_rdma request = {a, POD_IF_NAME, {.v = addresses, .n = 1}};
 	const struct rdma_state *rdma = ((const struct vf_state *)d->state)->rdma;
-	cleanup_link_info struct link_info link = {0};
-	struct device next = {0};
+	cleanup_link_info struct link_info link = {};
+	struct device next = {};
 	struct rdma_device device;
 	int rc;
 
@@ -329,8 +329,8 @@ static int give_rdma(
 static int attach(struct selftest *t, struct manager_device *d,
 	const struct device_attach *request, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
-	struct device_attach_result result = {0};
+	cleanup_link_info struct link_info link = {};
+	struct device_attach_result result = {};
 	const char *mac = config_mac(d->alloc->config);
 	const int rc = sriov_attach(&t->s, d, request, &t->ends, &result, err);
 
@@ -349,7 +349,7 @@ static int try_step(struct selftest *t, struct device_alloc *a, enum step step, 
 {
 	const struct device_attach request = {
 		.allocation = a, .if_name = (char[]){POD_IF_NAME}, .is_repeated = {true, true}};
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	int rc;
 
 	if (step == STEP_PREPARE) {
@@ -422,11 +422,11 @@ static int run_check(
 	struct selftest *t, const struct check *check, struct buf *times, struct err *err)
 {
 	json_auto_t *parameters = json_loads(check->parameters, 0, NULL);
-	struct device_config config = {0};
-	struct device device = {0};
+	struct device_config config = {};
+	struct device device = {};
 	struct device_alloc a = {
 		.device = &device, .claim_uid = (char[]){"selftest"}, .config = &config};
-	cleanup_strlist struct strlist before = {0};
+	cleanup_strlist struct strlist before = {};
 	struct vf_state state;
 	struct err differs;
 	int rc = rec_decode(
@@ -505,7 +505,7 @@ static void report_check(
 /* Returns the exit status. */
 static int run_checks(struct selftest *t)
 {
-	struct selftest_report report = {0};
+	struct selftest_report report = {};
 
 	print_head(t, &report);
 	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)

@@ -140,7 +140,7 @@ static int restore_function(void *ctx, struct manager_device *d, struct device *
 static int stand_in(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err)
 {
 	const struct rec_int mtu = config_interface(d->alloc->config)->mtu;
-	cleanup_link_info struct link_info link = {0}, veth = {0};
+	cleanup_link_info struct link_info link = {}, veth = {};
 	const struct vf_state *state = d->state;
 	struct sriov *s = ctx;
 

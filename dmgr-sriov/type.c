@@ -74,7 +74,7 @@ static void set_defaults(void *config)
 
 static bool is_nic(const struct device *device)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	return mp_find(packed_unpack(&doc, device->state), STATE_IS_NIC) != NULL;
 }

@@ -110,7 +110,7 @@ static void add_gate(json_t *edits, const struct cdi_content *content, size_t i)
 static json_t *edits_of(const struct cdi_content *content)
 {
 	cleanup_free char *limit = NULL;
-	cleanup_strlist struct strlist added = {0};
+	cleanup_strlist struct strlist added = {};
 	json_t *edits = json_object();
 
 	add_mount(edits, content->host_path, content->container_path);
@@ -224,7 +224,7 @@ static bool is_leftover(const char *entry, const char *prefix)
 static int remove_matching(int dir, bool (*matches)(const char *entry, const char *prefix),
 	const char *prefix, struct err *err)
 {
-	cleanup_strlist struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {};
 
 	if (file_list(dir, &entries, err) < 0)
 		return -1;

@@ -77,7 +77,7 @@ int devinfo_write(const char *dir, const char *claim_name, const struct prepared
 {
 	const struct multus_device *multus = device->multus;
 	cleanup_free char *text = format_info(device);
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	devinfo_names(multus->resource_name, multus->contract.v == MULTUS_CDI ? claim_name : NULL, multus->device_id, &names);
 	return names.n ? write_all(dir, &names, text, err) : 0;

@@ -130,7 +130,7 @@ static void on_expected(
 
 static void on_changed(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
-	const struct empty none = {0};
+	const struct empty none = {};
 	struct draplugind *d = ctx;
 	struct err err;
 

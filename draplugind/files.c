@@ -100,7 +100,7 @@ static void serve(struct child *c, int parent)
 	while ((n = child_next(parent, request, WRITER_MAX_REQUEST)) > 0) {
 		cleanup_close int fd = -1;
 
-		answer = (struct answer){0};
+		answer = (struct answer){};
 		if (writer_carry_out(&c->writer, request, n, &fd, &answer.err) < 0)
 			answer.over = is_shut_out(c);
 		else

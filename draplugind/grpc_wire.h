@@ -8,7 +8,6 @@
  * Source: "gRPC over HTTP2", grpc/grpc doc/PROTOCOL-HTTP2.md.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -70,7 +70,7 @@ static void on_timer(uv_timer_t *timer);
 
 static void report(struct health *h)
 {
-	struct devices_health known = {0};
+	struct devices_health known = {};
 	bool all = true;
 
 	if (!h->is_current || h->n_watchers == 0) {

@@ -291,7 +291,7 @@ static int make_request_dir(const struct metadata *m, const struct claim_ref *cl
 static int bring_up_to_date(int dir, const struct metadata *m, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err)
 {
-	cleanup_found struct found old = {0};
+	cleanup_found struct found old = {};
 	cleanup_buf struct buf text = BUF_INIT;
 	const char *name = file_name(prepared, request);
 	int64_t generation = 1;
@@ -470,7 +470,7 @@ void metadata_visit_multus(const struct metadata *m, const struct claim_ref *cla
 	if (of_claim < 0)
 		return;
 	for (size_t i = 0; i < requests->n; i++) {
-		cleanup_found struct found f = {0};
+		cleanup_found struct found f = {};
 		cleanup_close int dir = tree_open(of_claim, requests->v[i], &ignored);
 
 		if (dir >= 0 && find_file(dir, &f, &ignored) == 0 && str_equal(f.uid, claim->uid))
@@ -484,7 +484,7 @@ void metadata_visit_multus(const struct metadata *m, const struct claim_ref *cla
 static int is_foreign(
 	int of_claim, const char *entry, const struct claim_ref *claim, struct err *err)
 {
-	cleanup_found struct found f = {0};
+	cleanup_found struct found f = {};
 	cleanup_close int dir = tree_open(of_claim, entry, err);
 
 	if (dir >= 0 && find_file(dir, &f, err) == 0)
@@ -521,7 +521,7 @@ static int remove_request(int of_claim, const char *request, bool keep_dir, stru
 static int remove_requests(int of_claim, const struct claim_ref *claim,
 	const struct strlist *requests, bool *ret_shared, struct err *err)
 {
-	cleanup_strlist struct strlist own = {0};
+	cleanup_strlist struct strlist own = {};
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < requests->n; i++) {

@@ -79,7 +79,7 @@ bool tree_holds(int at, const char *name, const char *data, size_t len)
 
 static int remove_nested(int at, const char *name, unsigned depth, struct err *err)
 {
-	cleanup_strlist struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {};
 	cleanup_close int fd = -1;
 	int r;
 

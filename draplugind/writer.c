@@ -33,7 +33,7 @@ char *files_socket_path(const char *kubelet_dir, const char *driver, enum files_
 static int take_record(
 	const struct rec_desc *desc, struct buf *bytes, void *rec, struct err *err)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const ssize_t len = mp_read(&doc, bytes->data, bytes->len, WRITER_MAX_REQUEST, err);
 
 	if (len < 0 || rec_unpack(desc, &doc.root, rec, err) < 0)
@@ -101,7 +101,7 @@ static int use_socket(struct writer *w, enum writer_request what, const struct b
 static void draft_fini(struct draft *draft)
 {
 	rec_fini(writer_claim_desc(), &draft->claim);
-	*draft = (struct draft){0};
+	*draft = (struct draft){};
 }
 
 static void draft_cancel(struct writer *w)
@@ -178,7 +178,7 @@ static const char *gate_of(const struct prepared_device *device)
 static int find_content(const struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct cdi_content *ret, struct err *err)
 {
-	cleanup_strlist struct strlist of_resources = {0};
+	cleanup_strlist struct strlist of_resources = {};
 
 	*ret = (struct cdi_content){
 		.host_path = metadata_host_path(&w->metadata, claim, prepared, request),
@@ -206,7 +206,7 @@ static void withdraw(const struct writer *w, const struct claim_ref *claim)
 {
 	struct err err;
 
-	if (cdi_remove(&w->cdi, claim->uid, &(struct strlist){0}, &err) < 0)
+	if (cdi_remove(&w->cdi, claim->uid, &(struct strlist){}, &err) < 0)
 		LOG(ERROR, FIELDS(F("claim", claim->uid), F("err", err.message)),
 			"its CDI specification may name the files of another device");
 }
@@ -214,7 +214,7 @@ static void withdraw(const struct writer *w, const struct claim_ref *claim)
 static int write_request(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err)
 {
-	__attribute__((cleanup(cdi_content_fini))) struct cdi_content content = {0};
+	__attribute__((cleanup(cdi_content_fini))) struct cdi_content content = {};
 	struct draft *draft = &w->draft;
 	int r;
 
@@ -250,7 +250,7 @@ static int write_devinfo(
 static int write_files(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	cleanup_strlist struct strlist written = {0};
+	cleanup_strlist struct strlist written = {};
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < prepared->devices.n; i++) {
@@ -287,7 +287,7 @@ static void list_devinfo(
 static int write_again(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
-	cleanup_strlist struct strlist requests = {0}, stale = {0}, kept = {0};
+	cleanup_strlist struct strlist requests = {}, stale = {}, kept = {};
 	struct err ignored; /* a directory that cannot be read cannot be written either */
 
 	(void)metadata_requests(&w->metadata, claim, &requests, &ignored);
@@ -307,7 +307,7 @@ static int write_again(struct writer *w, const struct claim_ref *claim,
 
 static int remove_files(struct writer *w, const struct claim_ref *claim, struct err *err)
 {
-	cleanup_strlist struct strlist requests = {0}, devinfo = {0};
+	cleanup_strlist struct strlist requests = {}, devinfo = {};
 
 	if (metadata_requests(&w->metadata, claim, &requests, err) < 0)
 		return -1;
@@ -335,8 +335,8 @@ static int write_first(struct writer *w, const struct claim_ref *claim,
 static int use_claim(
 	struct writer *w, enum writer_request what, struct buf *bytes, struct err *err)
 {
-	struct claim_prepare_result prepared = {0};
-	struct claim_ref claim = {0};
+	struct claim_prepare_result prepared = {};
+	struct claim_ref claim = {};
 	int r = take_record(writer_claim_desc(), bytes, &claim, err);
 
 	if (r == 0 && what == EXPECT)

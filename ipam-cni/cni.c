@@ -22,7 +22,7 @@
 
 char *cni_type(const struct address_take *take)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	char *type = mp_strdup(mp_find(packed_unpack(&doc, take->ipam), "type"));
 
 	return type ? type : xstrdup("");
@@ -165,7 +165,7 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 static int check(const struct address_result *result, struct err *err)
 {
 	json_auto_t *tree = rec_encode(&rec_address_result, result);
-	struct address_result again = {0};
+	struct address_result again = {};
 	int rc = rec_decode(&rec_address_result, tree, REC_LENIENT, "", NULL, &again, err);
 
 	rec_fini(&rec_address_result, &again);
@@ -174,7 +174,7 @@ static int check(const struct address_result *result, struct err *err)
 
 int cni_parse_result(const struct buf *output, struct address_result *ret, struct err *err)
 {
-	struct cni_answer answer = {0};
+	struct cni_answer answer = {};
 
 	if (output->len == 0)
 		return err_set(err, ERR_INTERNAL, "it has printed nothing");
@@ -195,7 +195,7 @@ int cni_parse_result(const struct buf *output, struct address_result *ret, struc
 
 int cni_check_deleted(const struct buf *output, struct err *err)
 {
-	struct cni_answer answer = {0};
+	struct cni_answer answer = {};
 
 	if (strspn(output->data ? output->data : "", " \t\r\n") == output->len)
 		return 0;
@@ -207,7 +207,7 @@ int cni_check_deleted(const struct buf *output, struct err *err)
 
 int cni_read_failure(const struct buf *output, int status, struct err *err)
 {
-	struct cni_answer answer = {0};
+	struct cni_answer answer = {};
 
 	if (output->len == 0)
 		return err_set(err, ERR_INTERNAL, "it has ended with status %d and no reason", status);

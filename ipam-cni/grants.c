@@ -259,7 +259,7 @@ static void start(struct grant *grant)
 	const struct address_take *take = grant->record.take;
 	cleanup_free char *type = cni_type(take);
 	cleanup_buf struct buf input = BUF_INIT;
-	cleanup_strlist struct strlist environment = {0};
+	cleanup_strlist struct strlist environment = {};
 	struct grants *g = grant->all;
 	struct err err;
 
@@ -374,7 +374,7 @@ int grants_open(struct grants *g, const char *records_dir, struct err *err)
 
 static void read_entry(struct grants *g, const char *file)
 {
-	struct grant_record record = {0};
+	struct grant_record record = {};
 	struct err err;
 
 	if (*file == '.') {

@@ -37,7 +37,7 @@ static bool is_installed(const struct ipam_cni *c, const char *type)
 static void on_plugins(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	const struct strlist *types = &((const struct address_plugins *)request)->types;
-	struct address_plugins_result result = {0};
+	struct address_plugins_result result = {};
 	const struct ipam_cni *c = ctx;
 
 	for (size_t i = 0; i < types->n && result.lacks.n < DEVICE_LIST_MAX_NOTES; i++)
@@ -70,7 +70,7 @@ static const struct statd_client_role role = {
 
 int ipam_cni_open(struct ipam_cni *c, const struct ipam_cni_options *options, struct err *err)
 {
-	*c = (struct ipam_cni){0};
+	*c = (struct ipam_cni){};
 	if (statd_client_open(&c->statd, &role, &options->statd, err) < 0)
 		return -1;
 	c->plugin_dirs = &options->dirs.plugins;

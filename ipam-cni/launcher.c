@@ -89,7 +89,7 @@ __attribute__((noreturn)) static void guard(
 	const struct timespec limit = {.tv_sec = PLUGIN_MS / 1000};
 	const struct sigaction not_if_stopped = {.sa_handler = SIG_DFL, .sa_flags = SA_NOCLDSTOP};
 	const pid_t self = getpid();
-	struct plugin_end end = {0};
+	struct plugin_end end = {};
 	sigset_t ends;
 	pid_t pid;
 

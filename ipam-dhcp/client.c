@@ -190,7 +190,7 @@ static enum client_news yield_to_refusal(struct client *c, uint64_t now_ms, stru
 
 	if (c->is_in_use)
 		return news;
-	c->wanted = (struct in_addr){0};
+	c->wanted = (struct in_addr){};
 	return discover(c, now_ms, ret);
 }
 
@@ -222,7 +222,7 @@ static enum client_news decline(struct client *c, uint64_t now_ms, struct reques
 {
 	*ret = (struct request){
 		.type = DHCP_DECLINE, .exchange = c->exchange, .wanted = c->lease.address, .server = c->lease.server};
-	c->wanted = (struct in_addr){0};
+	c->wanted = (struct in_addr){};
 	select_anew(c, now_ms + ((uint64_t)DECLINE_PAUSE_MS << MIN(c->declines, DECLINE_DOUBLINGS)));
 	c->declines += c->is_seeking;
 	return CLIENT_SENDS;
@@ -282,7 +282,7 @@ static enum client_news seek_as_itself(struct client *c, uint64_t now_ms)
 {
 	c->id = c->own_id;
 	c->substitutes = 0;
-	c->wanted = (struct in_addr){0};
+	c->wanted = (struct in_addr){};
 	select_anew(c, now_ms + RENEW_PAUSE_MS);
 	return c->problem.kind == ERR_NONE ? CLIENT_NO_NEWS : CLIENT_LOST;
 }
@@ -426,7 +426,7 @@ static enum client_news take_refusal(struct client *c, const struct answer *answ
 		return CLIENT_NO_NEWS;
 	}
 	if (!c->is_in_use)
-		c->wanted = (struct in_addr){0};
+		c->wanted = (struct in_addr){};
 	select_anew(c, now_ms);
 	if (!had_lease)
 		c->due_ms = now_ms + pause_ms(c, c->tries);

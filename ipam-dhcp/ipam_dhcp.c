@@ -86,7 +86,7 @@ static void on_changed(void *ctx, const struct address_lost *news)
 
 int ipam_dhcp_open(struct ipam_dhcp *d, const struct ipam_dhcp_options *options, struct err *err)
 {
-	*d = (struct ipam_dhcp){0};
+	*d = (struct ipam_dhcp){};
 	if (statd_client_open(&d->statd, &role, &options->statd, err) < 0)
 		return -1;
 	if (geteuid() == 0 && identity_parse(options->user, &d->user, err) < 0)

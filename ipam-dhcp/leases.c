@@ -88,7 +88,7 @@ static void forget(struct device_lease *d)
 static void end_release(struct device_lease *d, const struct err *err)
 {
 	struct rpc_call *call = take_ptr(d->call);
-	const struct empty nothing = {0};
+	const struct empty nothing = {};
 
 	if (err) {
 		rpc_reply_err(call, err);
@@ -133,7 +133,7 @@ static void report_lease(const struct device_lease *d)
 {
 	const bool has_answer = session_lease(d->session);
 	const bool is_sought = session_is_seeking(d->session);
-	struct address_result result = {0};
+	struct address_result result = {};
 
 	if (has_answer)
 		session_result(d->session, &result);
@@ -246,7 +246,7 @@ void leases_take(struct leases *l, const struct address_device *request, int *fd
 void leases_renew(struct leases *l, const struct address_leased *request, int *fd, struct rpc_call *call)
 {
 	struct device_lease *d = find_or_add(l, request->id);
-	struct address_result result = {0};
+	struct address_result result = {};
 	struct err err;
 
 	if (d->call)

@@ -30,7 +30,7 @@ struct header {
 	uint8_t file[128];
 	uint32_t cookie;
 };
-_Static_assert(sizeof(struct header) == 240, "it is the header on the wire");
+static_assert(sizeof(struct header) == 240, "it is the header on the wire");
 
 enum option {
 	PAD = 0,
@@ -74,7 +74,7 @@ static void put_address(struct buf *to, enum option code, struct in_addr address
 /* A text has type 0, by which servers do not take it for a MAC address: RFC 2132, 9.14. */
 static void put_text_id(struct buf *to, const char *text)
 {
-	char value[1 + MAX_CLIENT_ID + 1] = {0};
+	char value[1 + MAX_CLIENT_ID + 1] = {};
 
 	(void)snprintf(value + 1, sizeof(value) - 1, "%s", text);
 	put_option(to, CLIENT_ID, value, 1 + strlen(value + 1));
@@ -114,7 +114,7 @@ void request_put(const struct request *request, const struct client_id *id, stru
 		SUBNET_MASK, ROUTES, ROUTERS, DNS_SERVERS, INTERFACE_MTU, LEASE_TIME, SERVER, RENEWAL_TIME, REBINDING_TIME};
 	static const char vendor[] = "netclaim";
 	static const uint8_t max_size[] = {PACKET_MAX >> 8, PACKET_MAX & 0xff};
-	static const uint8_t padding[MIN_MESSAGE] = {0};
+	static const uint8_t padding[MIN_MESSAGE] = {};
 	const uint8_t type = (uint8_t)request->type, end = END;
 	const size_t start = to->len;
 	struct header head = {
@@ -211,7 +211,7 @@ static uint8_t get_byte(const struct options *o, enum option code)
 /* Of a list the first; 0: the message has none. */
 static struct in_addr get_address(const struct options *o, enum option code)
 {
-	struct in_addr address = {0};
+	struct in_addr address = {};
 	struct value value;
 
 	get_value(o, code, &value);
@@ -366,9 +366,9 @@ static bool is_for(const struct header *head, uint32_t exchange, const uint8_t *
 int answer_parse(const void *data, size_t len, uint32_t exchange, const uint8_t mac[static MAC_SIZE], struct answer *ret,
 	struct err *err)
 {
-	struct options o = {0};
+	struct options o = {};
 
-	*ret = (struct answer){0};
+	*ret = (struct answer){};
 	if (len < sizeof(o.head))
 		return 1;
 	memcpy(&o.head, data, sizeof(o.head));

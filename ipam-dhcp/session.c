@@ -152,7 +152,7 @@ static int get_link(int fd, struct sockaddr_ll *ret)
 {
 	socklen_t len = sizeof(*ret);
 
-	*ret = (struct sockaddr_ll){0};
+	*ret = (struct sockaddr_ll){};
 	return getsockname(fd, (struct sockaddr *)ret, &len);
 }
 
@@ -275,10 +275,10 @@ static void take_message(struct session *s, const uint8_t *message, size_t len, 
  * of which there is no event. */
 static bool read_packet(struct session *s)
 {
-	_Alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct tpacket_auxdata))];
+	alignas(struct cmsghdr) char control[CMSG_SPACE(sizeof(struct tpacket_auxdata))];
 	const size_t header_len = s->has_frames ? ETH_HLEN : 0;
 	uint8_t frame[ETH_HLEN + PACKET_MAX];
-	struct sockaddr_ll from = {0};
+	struct sockaddr_ll from = {};
 	struct iovec part = {frame, header_len + PACKET_MAX};
 	struct msghdr m = {
 		.msg_name = &from,
@@ -420,7 +420,7 @@ static struct in_addr server_of(const struct lease_terms *terms)
 {
 	struct in_addr server;
 
-	return terms && inet_pton(AF_INET, terms->server, &server) == 1 ? server : (struct in_addr){0};
+	return terms && inet_pton(AF_INET, terms->server, &server) == 1 ? server : (struct in_addr){};
 }
 
 static void set_host_name(struct client_id *id, const char *name)

@@ -48,7 +48,7 @@ static bool is_further_member(const struct run_result *devices, size_t at)
 
 static void put_addresses_without_interface(const struct run_result *devices, struct buf *to)
 {
-	cleanup_strlist struct strlist all = {0};
+	cleanup_strlist struct strlist all = {};
 	cleanup_free char *text = NULL;
 
 	LIST_FOR_EACH (const struct prepared_device, device, &devices->devices)
@@ -63,7 +63,7 @@ static void put_addresses_without_interface(const struct run_result *devices, st
 
 int environment_of(const struct run_result *devices, struct buf *to, struct err *err)
 {
-	cleanup_strlist struct strlist of_devices = {0}, of_resources = {0};
+	cleanup_strlist struct strlist of_devices = {}, of_resources = {};
 	const char *space = "";
 	int rc = 0;
 

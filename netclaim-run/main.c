@@ -165,7 +165,7 @@ static const char *mistake(const struct run_options *options, char *const *comma
 int main(int argc, char **argv)
 {
 	struct run_options options = {.statd = STATD_CLIENT_DEFAULTS, .wait_s = 30};
-	struct run_start request = {0};
+	struct run_start request = {};
 	struct err err = ERR_INIT;
 	int first, status;
 

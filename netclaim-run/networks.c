@@ -36,7 +36,7 @@ static const char *add_request_name(struct strlist *names, const char *network)
 
 struct run_claim networks_claim(const char *name, const struct strlist *networks)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	json_t *requests = json_array();
 	json_auto_t *claim = NULL;
 

@@ -42,7 +42,7 @@ static void read_line(const char *line, struct resolver_file *to)
 
 struct resolver_file resolver_file_read(FILE *stream)
 {
-	struct resolver_file file = {0};
+	struct resolver_file file = {};
 	bool is_continued = false;
 	char line[MAX_LINE];
 
@@ -60,7 +60,7 @@ struct resolver_file resolver_file_read(FILE *stream)
 static struct resolver_file read_resolver_file(const char *path)
 {
 	FILE *stream = fopen(path, "re");
-	struct resolver_file file = {0};
+	struct resolver_file file = {};
 
 	if (stream) {
 		file = resolver_file_read(stream);
@@ -78,7 +78,7 @@ void resolver_file_fini(struct resolver_file *file)
 void resolver_compose(const struct strlist *servers, struct buf *to)
 {
 	struct resolver_file host = read_resolver_file(HOST_FILE);
-	cleanup_strlist struct strlist chosen = {0};
+	cleanup_strlist struct strlist chosen = {};
 
 	strlist_add_all(&chosen, servers);
 	if (chosen.n == 0 && host.has_local_server)

@@ -195,7 +195,7 @@ static void on_pools(void *ctx, const struct err *err, const void *result, int *
 static void on_query_open(void *ctx, struct rpc_conn *conn)
 {
 	struct runner *r = ctx;
-	const struct empty none = {0};
+	const struct empty none = {};
 
 	(void)rpc_start(&r->loop, conn, API_POOLS, &none, NULL, 0, on_pools, r);
 }
@@ -312,7 +312,7 @@ static void on_started(void *ctx, const struct err *err, const void *result, int
 		return; /* statd was restarted */
 	r->has_devices = true;
 	/* After a restart, statd may free the devices of a command that still waits. */
-	r->request->is_waiting = (struct rec_bool){0};
+	r->request->is_waiting = (struct rec_bool){};
 	(void)uv_timer_stop(&r->patience);
 	for (size_t i = 0; i < got->devices.n; i++)
 		show(r, got, &got->devices.v[i]);

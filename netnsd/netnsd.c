@@ -47,7 +47,7 @@ static void on_socket(void *ctx, struct rpc_call *call, const void *request, int
 {
 	const struct netns_socket *r = request;
 	const struct netnsd *n = ctx;
-	const struct empty nothing = {0};
+	const struct empty nothing = {};
 	cleanup_close int fd = -1;
 	struct err err = ERR_INIT;
 
@@ -67,7 +67,7 @@ static void on_socket(void *ctx, struct rpc_call *call, const void *request, int
 static void on_create(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
 	const struct netnsd *n = ctx;
-	const struct empty nothing = {0};
+	const struct empty nothing = {};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = inside_create(n->own_netns, &err);
 

@@ -72,7 +72,7 @@ void adjust_put(const struct adjust *a, struct buf *to)
 	};
 	cleanup_free nri_pb_key_value_t *pairs = NULL;
 	cleanup_free nri_pb_mount_t *mounts = xcalloc(a->gates.n + 1, sizeof(*mounts));
-	cleanup_strlist struct strlist variables = {0};
+	cleanup_strlist struct strlist variables = {};
 
 	for (size_t i = 0; i < a->gates.n; i++)
 		mounts[i] = open_gate(a->gates.v[i]);

@@ -143,12 +143,12 @@ static bool find_exclusive_cpus(const struct container_cpus *c, struct cpu_set *
 void cpus_find_nodes(
 	const struct strmap *nodes, const struct container_cpus *c, struct strlist *ret)
 {
-	struct cpu_set left = {0};
+	struct cpu_set left = {};
 
 	if (nodes->n == 0 || !find_exclusive_cpus(c, &left))
 		return;
 	for (size_t i = 0; i < nodes->n; i++) {
-		struct cpu_set of_node = {0};
+		struct cpu_set of_node = {};
 
 		if (add_cpus(&of_node, nodes->v[i].value) && remove_cpus(&left, &of_node))
 			strlist_add(ret, nodes->v[i].key);

@@ -394,7 +394,7 @@ static struct nri_pod pod_of(const nri_pb_pod_sandbox_t *from)
 
 static bool sync_one(pb_istream_t *stream, const pb_field_t *field UNUSED, void **arg)
 {
-	cleanup_annotations struct annotations annotations = {0};
+	cleanup_annotations struct annotations annotations = {};
 	nri_pb_pod_sandbox_t sandbox = {.annotations = annotations_into(&annotations)};
 	const struct nri *n = *arg;
 	struct nri_pod pod;
@@ -445,9 +445,9 @@ static void report_event(struct nri *n, enum nri_event event, const nri_pb_pod_s
 
 static int serve_state_change(struct nri *n, const struct call *call, struct err *err)
 {
-	cleanup_annotations struct annotations annotations = {0};
+	cleanup_annotations struct annotations annotations = {};
 	nri_pb_state_change_event_t request = {.pod.annotations = annotations_into(&annotations)};
-	const struct strlist no_claims = {0};
+	const struct strlist no_claims = {};
 
 	if (decode(call, NRI_PB_STATE_CHANGE_EVENT_FIELDS, &request, err) < 0)
 		return -1;
@@ -461,9 +461,9 @@ static int serve_state_change(struct nri *n, const struct call *call, struct err
 
 static int serve_pod(struct nri *n, const struct call *call, struct err *err)
 {
-	cleanup_annotations struct annotations annotations = {0};
+	cleanup_annotations struct annotations annotations = {};
 	nri_pb_pod_sandbox_request_t request = {.pod.annotations = annotations_into(&annotations)};
-	const struct strlist no_claims = {0};
+	const struct strlist no_claims = {};
 
 	if (decode(call, NRI_PB_POD_SANDBOX_REQUEST_FIELDS, &request, err) < 0)
 		return -1;

@@ -228,7 +228,7 @@ static void report_numa_nodes(const struct nrihookd *d, const struct nri_pod *po
 {
 	const struct nri_container *container = pod->container;
 	struct rpc_conn *statd = statd_client_conn(&d->statd);
-	struct container_numa report = {0};
+	struct container_numa report = {};
 	struct err ignored;
 
 	if (!statd || container->requests.n == 0 || check_dns_label(container->name, &ignored) < 0)

@@ -5,7 +5,6 @@
  * A pod's network namespace, opened from the path that the runtime reports.
  */
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "common/base/err.h"

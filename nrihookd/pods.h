@@ -10,7 +10,6 @@
  * way.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

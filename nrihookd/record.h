@@ -7,7 +7,6 @@
  * prepare, so from before the pod's sandbox starts, until the pod's last claim is unprepared.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/err.h"

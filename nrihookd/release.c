@@ -46,14 +46,14 @@ static bool parse_version(const char *version, unsigned long numbers[static 3])
 
 bool release_asks_before_start(const char *runtime, const char *version)
 {
-	unsigned long numbers[3] = {0};
+	unsigned long numbers[3] = {};
 
 	return strcasecmp(runtime, "containerd") == 0 && parse_version(version, numbers) && numbers[0] == 1;
 }
 
 bool release_leaks_refused(const char *runtime, const char *version)
 {
-	unsigned long numbers[3] = {0};
+	unsigned long numbers[3] = {};
 
 	if (strcasecmp(runtime, "containerd") != 0)
 		return false;

@@ -5,8 +5,6 @@
  * What is known of releases of container runtimes.
  */
 
-#include <stdbool.h>
-
 /* Whether this runtime, by the name and version that it reports, leaves the sandbox's
  * process and record behind when a plugin refuses a sandbox. */
 bool release_leaks_refused(const char *runtime, const char *version);

@@ -34,7 +34,7 @@ void sync_pods(struct sync *s)
 {
 	const struct operations *o = s->operations;
 	cleanup_free struct pod_ref *refs = NULL;
-	struct pod_sync request = {0};
+	struct pod_sync request = {};
 
 	if (!o->pods.listed || !statd_client_conn(o->statd))
 		return;

@@ -25,7 +25,7 @@ struct __attribute__((packed)) header {
 	uint32_t len, stream;
 	uint8_t type, flags;
 };
-_Static_assert(sizeof(struct header) == TTRPC_HEADER_SIZE, "as on the wire");
+static_assert(sizeof(struct header) == TTRPC_HEADER_SIZE, "as on the wire");
 
 void ttrpc_reader_fini(struct ttrpc_reader *r)
 {

@@ -86,7 +86,7 @@ static int check_options(const struct operator_options *options, struct err *err
 
 static int confine(const struct operatord *o, struct err *err)
 {
-	cleanup_strlist struct strlist dirs = {0};
+	cleanup_strlist struct strlist dirs = {};
 
 	kube_access_dirs(&o->access, &dirs);
 	return privileges_confine(
@@ -127,7 +127,7 @@ int main(int argc, char **argv)
 		.names_driver = "networkdriver.cilium.io",
 		.network_status_driver = "networkdriver.cilium.io",
 	};
-	struct identity who = {0};
+	struct identity who = {};
 	struct err err = ERR_INIT;
 	struct operatord o;
 	uv_loop_t loop;

@@ -63,7 +63,7 @@ static void put_fields_hidden(const struct scraping *to)
 static void put_supply(const struct scraping *to, const struct config *c, const struct supply *first,
 	double (*value)(const struct supply *s), bool once_per_range)
 {
-	cleanup_ip_set struct ip_set counted = {0};
+	cleanup_ip_set struct ip_set counted = {};
 	double sum = 0;
 
 	ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies) {
@@ -172,9 +172,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		void (*put)(const struct scraping *to);
 		double value; /* without put: the only sample */
 	} rows[] = {
-		{{"netclaim_operator_leader", METRIC_GAUGE, {0}, "Whether this operator is the one that writes."},
+		{{"netclaim_operator_leader", METRIC_GAUGE, {}, "Whether this operator is the one that writes."},
 			.value = election_holds(&to->o->election)},
-		{{"netclaim_operator_synced", METRIC_GAUGE, {0}, "Whether all nodes and configurations are known."},
+		{{"netclaim_operator_synced", METRIC_GAUGE, {}, "Whether all nodes and configurations are known."},
 			.value = world_is_synced(&to->o->world)},
 		{{"netclaim_operator_nodes", METRIC_GAUGE, {"config", "state"}, "Nodes of a ClusterConfig."}, .put = put_nodes},
 		{{"netclaim_operator_conflicting", METRIC_GAUGE, {"config"},
@@ -210,9 +210,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_operator_writes_total", METRIC_COUNTER, {"object", "result"},
 			 "Writes to the API server that have ended."},
 			.put = put_writes},
-		{{"process_cpu_seconds_total", METRIC_COUNTER, {0}, "Processor time of operatord, of user and system."},
+		{{"process_cpu_seconds_total", METRIC_COUNTER, {}, "Processor time of operatord, of user and system."},
 			.value = process->cpu_seconds},
-		{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of operatord."}, .value = process->resident_bytes},
+		{{"process_resident_memory_bytes", METRIC_GAUGE, {}, "Resident memory of operatord."}, .value = process->resident_bytes},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {

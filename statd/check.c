@@ -59,7 +59,7 @@ struct claims_check {
 static void check_claim(struct claims_check *c, const struct doc *doc, const char *place)
 {
 	const char *path = doc_name(doc), *other;
-	struct examined examined = {0};
+	struct examined examined = {};
 	cleanup_free char *name = NULL;
 	struct claim claim;
 	struct err err;
@@ -81,7 +81,7 @@ static void check_claim(struct claims_check *c, const struct doc *doc, const cha
 
 static void check_claim_file(struct claims_check *c, const char *path)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	bool is_read = false;
 	struct err err;
 
@@ -146,8 +146,8 @@ static void check_claims(const struct statd_options *o, const struct names *name
 
 int check_files(const struct statd_options *options)
 {
-	cleanup_strlist struct strlist mistakes = {0};
-	struct names names = {0};
+	cleanup_strlist struct strlist mistakes = {};
+	struct names names = {};
 
 	if (options->config)
 		check_config(options, &names, &mistakes);

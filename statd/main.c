@@ -85,7 +85,7 @@ static const struct cli cli = {
 
 static int confine(const struct statd *s, const struct privileges *privileges, struct err *err)
 {
-	cleanup_strlist struct strlist dirs = {0};
+	cleanup_strlist struct strlist dirs = {};
 
 	if (s->cluster.access.server)
 		kube_access_dirs(&s->cluster.access, &dirs);
@@ -125,7 +125,7 @@ int main(int argc, char **argv)
 		.watch_interval_ms = INT64_C(1000) * WATCH_INTERVAL_S,
 	};
 	const struct privileges *privileges;
-	struct identity who = {0};
+	struct identity who = {};
 	struct err err = ERR_INIT;
 	struct statd statd;
 	uv_loop_t loop;

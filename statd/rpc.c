@@ -108,7 +108,7 @@ static void serve_manager_hello(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	const struct manager_hello *hello = request;
-	struct manager_hello_result result = {0};
+	struct manager_hello_result result = {};
 	struct statd *s = ctx;
 	enum peer_role role = peer_role_of_manager(hello->type);
 	cleanup_free struct packed *record = NULL;
@@ -155,8 +155,8 @@ static void serve_manager_devices(
 	const struct device_list *list = request;
 	struct statd *s = ctx;
 	enum peer_role role = peer_role_of_conn(&s->peers, rpc_call_conn(call));
-	const struct device_list nothing = {0};
-	struct empty none = {0};
+	const struct device_list nothing = {};
+	struct empty none = {};
 	char count[16];
 	size_t n_spare = 0;
 
@@ -207,7 +207,7 @@ static void serve_manager_record(
 	const struct manager_record *r = request;
 	struct statd *s = ctx;
 	const enum peer_role role = peer_role_of_conn(&s->peers, rpc_call_conn(call));
-	const struct empty none = {0};
+	const struct empty none = {};
 	struct err err;
 
 	if (role == PEER_NONE || role >= PEER_NETNSD || !manager_types[role]->keeps_record)
@@ -350,7 +350,7 @@ static void serve_pod_detach(
 static void serve_pod_sync(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
-	struct pod_sync_result result = {0};
+	struct pod_sync_result result = {};
 
 	if (!working(ctx, call, API_POD_SYNC))
 		return;

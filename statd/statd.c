@@ -87,7 +87,7 @@ static void on_limited(void *ctx)
 
 static void check_ready(struct statd *s)
 {
-	struct empty none = {0};
+	struct empty none = {};
 
 	config_status_changed(&s->cluster.status);
 	if (s->ready || s->stopping || !table_is_initialized(s->tables.devices) ||

@@ -63,7 +63,7 @@ union control {
 
 int child_send(int fd, const void *data, size_t len, int file)
 {
-	union control control = {0};
+	union control control = {};
 	struct iovec iov = {(void *)(uintptr_t)data, len};
 	struct msghdr message = {.msg_iov = &iov, .msg_iovlen = 1};
 
@@ -84,7 +84,7 @@ int child_send(int fd, const void *data, size_t len, int file)
 
 ssize_t child_receive(int fd, void *data, size_t size, int flags, int *ret_file)
 {
-	union control control = {0};
+	union control control = {};
 	struct iovec iov = {data, size};
 	struct msghdr message = {.msg_iov = &iov,
 		.msg_iovlen = 1,

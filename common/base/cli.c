@@ -408,7 +408,7 @@ __attribute__((noreturn)) static void show(
 static void collect(const struct cli *cli, int argc, char **argv, void *options,
 	const char *given[static MAX_ROWS])
 {
-	struct getopt_tables t = {0};
+	struct getopt_tables t = {};
 	int c;
 
 	fill_getopt_tables(cli, &t);

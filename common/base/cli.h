@@ -5,7 +5,6 @@
  * Command line parsing, --help and --version from one table of options.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

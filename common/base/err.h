@@ -17,7 +17,6 @@
  */
 
 #include <stdarg.h>
-#include <stdbool.h>
 
 #define ERR_MESSAGE_MAX 512 /* bytes with the NUL; longer texts end in "..." */
 

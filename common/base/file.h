@@ -3,7 +3,6 @@
 
 /* Atomic replacement of files, and directory listings. */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -24,7 +24,7 @@ uint64_t hash_bytes_64(const void *data, size_t len);
 /* For tables whose handle is named hh. The entry with this string as its key, or NULL. */
 #define HASH_GET(head, key)                                                                    \
 	__extension__({                                                                        \
-		__typeof__(&*(head)) found_;                                                   \
+		typeof(&*(head)) found_;                                                   \
 		HASH_FIND_STR(head, key, found_);                                              \
 		found_;                                                                        \
 	})

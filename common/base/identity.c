@@ -68,7 +68,7 @@ int identity_parse(const char *text, struct identity *ret, struct err *err)
 	cleanup_free char *user = xstrdup(text);
 	char *group = strchr(user, ':');
 	const struct passwd *passwd;
-	struct identity id = {0};
+	struct identity id = {};
 
 	if (group)
 		*group++ = '\0';

@@ -21,7 +21,7 @@ struct ip_prefix ip_prefix_from(const char *text)
 {
 	const size_t len = text ? strcspn(text, "/") : 0;
 	char address[INET6_ADDRSTRLEN] = "";
-	struct ip_prefix p = {0};
+	struct ip_prefix p = {};
 
 	if (len == 0 || len >= sizeof(address))
 		return p;
@@ -29,7 +29,7 @@ struct ip_prefix ip_prefix_from(const char *text)
 	p.bits = strchr(address, ':') ? 128 : 32;
 	if (inet_pton(ip_prefix_family(&p), address, p.bytes) != 1 ||
 		!parse_length(text + len, &p))
-		return (struct ip_prefix){0};
+		return (struct ip_prefix){};
 	return p;
 }
 

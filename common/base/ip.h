@@ -6,7 +6,6 @@
  * own form of an address, which is a number: common/record/ip_set.h.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A zeroed struct is "none". */

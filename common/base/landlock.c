@@ -142,7 +142,7 @@ void landlock_left_open(struct buf *to)
 
 static struct ruleset handled_by(int version, bool uses_network)
 {
-	struct ruleset all = {0};
+	struct ruleset all = {};
 
 	for (size_t i = 0; i < ARRAY_SIZE(versions) && versions[i].version <= version; i++) {
 		all.handled_access_fs |= versions[i].rights.handled_access_fs;
@@ -294,7 +294,7 @@ int landlock_confine(const struct file_rule *rules, size_t n_rules,
 
 void ruled_dir_init(struct ruled_dir *dir, const char *path)
 {
-	struct stat st = {0};
+	struct stat st = {};
 
 	(void)stat(path, &st);
 	*dir = (struct ruled_dir){.dev = st.st_dev, .ino = st.st_ino};

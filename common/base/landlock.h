@@ -8,7 +8,6 @@
  * of a file.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 
@@ -50,7 +49,7 @@ struct file_place {
 #define PLACES(...)                                                                            \
 	(const struct file_place[])                                                            \
 	{                                                                                      \
-		__VA_ARGS__, {0}                                                               \
+		__VA_ARGS__, {}                                                               \
 	}
 #define PLACE(name_, path_)                                                                    \
 	{                                                                                      \

@@ -13,6 +13,6 @@
 	static inline void name##_fini(struct name *list)                                      \
 	{                                                                                      \
 		free(list->v);                                                                 \
-		*list = (struct name){0};                                                      \
+		*list = (struct name){};                                                       \
 	}                                                                                      \
 	struct name /* takes the semicolon */

@@ -81,7 +81,7 @@ static char *format_caps(uint64_t set)
 static int read_caps(struct cap_sets *ret, struct err *err)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
-	struct __user_cap_data_struct d[_LINUX_CAPABILITY_U32S_3] = {0};
+	struct __user_cap_data_struct d[_LINUX_CAPABILITY_U32S_3] = {};
 
 	if (syscall(SYS_capget, &header, d) < 0)
 		return err_errno(err, errno, "capget");

@@ -8,7 +8,6 @@
  * same table; tests compare the README and the running process with it.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/err.h"

@@ -6,7 +6,6 @@
  */
 #include "common/base/quantity.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

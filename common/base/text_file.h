@@ -3,8 +3,6 @@
 
 /* Text files as editors and shells save them, read as UTF-8. */
 
-#include <stdbool.h>
-
 #include "common/base/err.h"
 #include "common/base/util.h"
 

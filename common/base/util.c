@@ -209,7 +209,7 @@ void strlist_fini(struct strlist *l)
 	for (size_t i = 0; i < l->n; i++)
 		free(l->v[i]);
 	free(l->v);
-	*l = (struct strlist){0};
+	*l = (struct strlist){};
 }
 
 bool strlist_has_all(const struct strlist *l, const struct strlist *of)

@@ -10,7 +10,6 @@
  */
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -49,7 +48,7 @@ void *array_grown(void *v, size_t n, size_t *max, size_t size);
 /* The first element of such a list whose member equals text, or NULL. Both must be strings. */
 #define LIST_FIND(list, member, text)                                                          \
 	__extension__({                                                                        \
-		__typeof__(&*(list)->v) found_ = NULL;                                         \
+		typeof(&*(list)->v) found_ = NULL;                                         \
 		for (size_t i_ = 0; !found_ && i_ < (list)->n; i_++)                           \
 			if (strcmp((list)->v[i_].member, text) == 0)                           \
 				found_ = &(list)->v[i_];                                       \
@@ -88,7 +87,7 @@ static inline int take_fd(int *fd)
 }
 #define take_ptr(p)                                                                            \
 	__extension__({                                                                        \
-		__typeof__(p) taken_ = (p);                                                    \
+		typeof(p) taken_ = (p);                                                    \
 		(p) = NULL;                                                                    \
 		taken_;                                                                        \
 	})

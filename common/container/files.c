@@ -76,7 +76,7 @@ int device_files_find(int sys_fd, const struct device_access *access, struct dev
 {
 	cleanup_close int device = -1;
 
-	*ret = (struct device_files){0};
+	*ret = (struct device_files){};
 	if (access->vhost.v) {
 		SET_PATH(ret, DEVICE_FILE_VHOST, "/dev/vhost-net");
 		SET_PATH(ret, DEVICE_FILE_TUN, "/dev/net/tun");

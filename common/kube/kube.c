@@ -79,7 +79,7 @@ void kube_transfer_fini(struct kube_transfer *t)
 	free(t->body);
 	free(t->refusal);
 	buf_fini(&t->answer);
-	*t = (struct kube_transfer){0};
+	*t = (struct kube_transfer){};
 	if (was_under_way && !kube->closing)
 		pump(kube);
 }

@@ -380,10 +380,10 @@ static int read_entry(const struct files *files, const struct rec_desc *desc, co
 static int use_context(
 	const struct files *files, const char *name, struct kube_access *ret, struct err *err)
 {
-	struct context context = {0};
-	struct cluster cluster = {0};
-	struct user user = {0};
-	struct place at = {0};
+	struct context context = {};
+	struct cluster cluster = {};
+	struct user user = {};
+	struct place at = {};
 	int r;
 
 	r = read_entry(files, &rec_context, name, &at, &context, err);
@@ -406,7 +406,7 @@ static int use_context(
 static int read_top(const struct doc *doc, char **context, struct err *err)
 {
 	const struct place top = {.doc = doc, .node = doc_root(doc)};
-	struct kubeconfig config = {0};
+	struct kubeconfig config = {};
 	int r = rec_decode(&rec_kubeconfig, top.node, REC_LENIENT, "", doc_source(doc), &config, err);
 
 	if (r == 0 && config.kind && *config.kind && strcmp(config.kind, "Config") != 0)
@@ -441,7 +441,7 @@ int kube_access_decode(
 {
 	const struct files files = {doc_name(doc), &doc, 1};
 
-	*ret = (struct kube_access){0};
+	*ret = (struct kube_access){};
 	return decode_files(&files, context, ret, err);
 }
 
@@ -449,7 +449,7 @@ int kube_access_decode(
 static int read_kubeconfig(const char *path, struct doc **ret, struct err *err)
 {
 	static const char *const kinds[] = {"Config", NULL};
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	const struct manifest_object *object;
 
 	if (manifest_read(path, &m, err) < 0)
@@ -466,7 +466,7 @@ int kube_access_file(
 	struct doc *doc = NULL;
 	int r;
 
-	*ret = (struct kube_access){0};
+	*ret = (struct kube_access){};
 	if (read_kubeconfig(path, &doc, err) != 0)
 		return -1;
 	r = kube_access_decode(doc, context, ret, err);
@@ -482,7 +482,7 @@ int kube_access_merged(const char *paths, struct kube_access *ret, struct err *e
 	char *rest = NULL;
 	int r = 0;
 
-	*ret = (struct kube_access){0};
+	*ret = (struct kube_access){};
 	for (char *path = strtok_r(copy, ":", &rest); r == 0 && path; path = strtok_r(NULL, ":", &rest)) {
 		const int outcome = read_kubeconfig(path, &docs[files.n], err);
 
@@ -508,7 +508,7 @@ int kube_access_in_cluster(const char *directory, struct kube_access *ret, struc
 	const char *port = getenv("KUBERNETES_SERVICE_PORT");
 	cleanup_free char *ca_file = NULL, *server = NULL;
 	const char *wrong = NULL;
-	struct kube_access access = {0};
+	struct kube_access access = {};
 
 	*ret = access;
 	if (!host || !*host || !port || !*port)
@@ -573,5 +573,5 @@ void kube_access_fini(struct kube_access *access)
 	free(access->tls_server_name);
 	kube_secret_free(access->token);
 	free(access->token_file);
-	*access = (struct kube_access){0};
+	*access = (struct kube_access){};
 }

@@ -11,8 +11,6 @@
  * The client reads them again.
  */
 
-#include <stdbool.h>
-
 #include "common/base/err.h"
 #include "common/base/util.h"
 

@@ -43,7 +43,7 @@ int token_claims_parse(const char *token, struct token_claims *ret, struct err *
 	const json_t *own, *account, *node;
 	json_t *payload;
 
-	*ret = (struct token_claims){0};
+	*ret = (struct token_claims){};
 	if (strlen(token) > KUBE_TOKEN_MAX_BYTES)
 		return err_set(
 			err, ERR_INVALID, "is longer than %u bytes", KUBE_TOKEN_MAX_BYTES);
@@ -76,7 +76,7 @@ void token_claims_fini(struct token_claims *claims)
 	free(claims->account_uid);
 	free(claims->node);
 	free(claims->node_uid);
-	*claims = (struct token_claims){0};
+	*claims = (struct token_claims){};
 }
 
 bool token_claims_bind_node(const struct token_claims *claims)

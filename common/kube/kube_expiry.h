@@ -8,7 +8,6 @@
  * what to report.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/err.h"

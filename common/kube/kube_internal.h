@@ -6,7 +6,6 @@
  * calls, the pages of a list and watches are made.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/util.h"

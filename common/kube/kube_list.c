@@ -244,7 +244,7 @@ static void list_done(struct kube_transfer *t, const struct kube_error *error)
 	struct kube_list *list = container_of(t, struct kube_list, t);
 	bool was_too_long = t->too_long;
 	struct kube_error wrong;
-	struct page page = {0};
+	struct page page = {};
 
 	if (!error && page_init(&page, t, &wrong) < 0)
 		error = &wrong;

@@ -18,7 +18,6 @@
 #include <arpa/inet.h>
 #include <ares.h>
 #include <netdb.h>
-#include <stdbool.h>
 
 #include "common/base/util.h"
 #include "common/kube/socket_set.h"

@@ -61,7 +61,7 @@ struct files {
 
 static int confine(const struct files *files, struct err *err)
 {
-	cleanup_strlist struct strlist dirs = {0};
+	cleanup_strlist struct strlist dirs = {};
 
 	for (size_t i = 0; i < files->n_paths; i++)
 		if (files->paths[i])

@@ -46,7 +46,7 @@ void kube_error_set(struct kube_error *ret, enum err_kind kind, const char *fmt,
 {
 	va_list ap;
 
-	*ret = (struct kube_error){0};
+	*ret = (struct kube_error){};
 	va_start(ap, fmt);
 	(void)err_vset(&ret->err, kind, fmt, ap);
 	va_end(ap);

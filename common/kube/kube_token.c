@@ -26,7 +26,7 @@ void kube_token_fini(struct kube_token *token)
 	free(token->path);
 	kube_secret_free(token->value);
 	kube_secret_free(token->successor);
-	*token = (struct kube_token){0};
+	*token = (struct kube_token){};
 }
 
 static bool is_same_file(const struct kube_token *token, const struct stat *st)

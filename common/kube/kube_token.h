@@ -3,7 +3,6 @@
 
 /* A bearer token that is replaced in its file while we use it. */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 #include <time.h>

@@ -420,7 +420,7 @@ static bool is_address(const char *host)
 
 int kube_wire_init(struct kube *kube, struct err *err)
 {
-	struct place at = {0};
+	struct place at = {};
 	int r = place_parse(kube->access->server, &at, err);
 
 	if (r == 0 && kube->access->tls_server_name)

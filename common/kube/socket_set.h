@@ -3,7 +3,6 @@
 
 /* The sockets of a library that opens and closes them by itself, on the loop. */
 
-#include <stdbool.h>
 #include <uv.h>
 
 struct socket_set;

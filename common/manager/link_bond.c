@@ -82,7 +82,7 @@ static bool is_to_be_deleted(const struct link_list *links, const struct link_in
  * only logged, because the namespace may end at any moment. */
 static void delete_bond(struct nl *pod, const char *mark, const char *name)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	struct err err;
 	int rc = nl_link_find_all(pod, is_bond_or_port, NULL, &links, &err);
 
@@ -186,7 +186,7 @@ static int set_bond_up(const struct manager_device *d, const struct device_attac
 	struct err *err)
 {
 	static const struct link_origin no_origin;
-	cleanup_link_info struct link_info bond = {0};
+	cleanup_link_info struct link_info bond = {};
 
 	if (nl_link_get_by_index(ends->pod, ifindex, &bond, err) < 0 ||
 		(!bond.up && nl_link_set_alias(ends->pod, ifindex, d->mark, err) < 0) ||
@@ -203,7 +203,7 @@ static int add_to_bond(const struct manager_device *d, const struct device_attac
 	struct device_attach_result *ret, struct err *err)
 {
 	const bool is_the_pods = own->was_there.v && a->may_be_there.v;
-	cleanup_link_info struct link_info member = {0}, bond = {0};
+	cleanup_link_info struct link_info member = {}, bond = {};
 	int rc = nl_link_get(ends->pod, own->if_name, &member, err);
 
 	if (rc == 0)
@@ -238,7 +238,7 @@ static void undo(void *ctx, struct manager_device *d, const struct device_attach
 int bond_member_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
-	struct device_attach_result own = {0};
+	struct device_attach_result own = {};
 	struct link_ends without_cluster = *ends;
 	struct member_request member;
 	int rc;

@@ -109,7 +109,7 @@ static int set_pause(const struct setting *s, const struct pause_options *o, str
 static int check_rss(
 	const struct setting *s, const char *option, const char *text, struct err *err)
 {
-	cleanup_strlist struct strlist now = {0};
+	cleanup_strlist struct strlist now = {};
 
 	if (ethtool_rss_read(&s->host->nl, s->link.name, &now, err) < 0)
 		return -1;

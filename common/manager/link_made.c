@@ -18,7 +18,7 @@ int link_get_named(struct nl *host, const char *name, struct link_info *ret, str
 
 int link_delete_made(struct nl *pod, const char *mark, const struct link_origin *origin, const char *if_name, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_find_made(pod, mark, origin, if_name, &link, err) == 0 && nl_link_del(pod, link.ifindex, err) == 0)
 		return 0;
@@ -27,7 +27,7 @@ int link_delete_made(struct nl *pod, const char *mark, const struct link_origin 
 
 int link_delete_at_place(struct nl *host, const struct link_place *place, const char *mark, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	int rc = link_at_place(host, place, &link, err);
 
 	if (rc == 0 && link_mark_is(link.alias, mark)) {
@@ -55,7 +55,7 @@ int made_link_attach(void *ctx, struct manager_device *d, const struct device_at
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	const struct link_origin origin = origin_of(ctx, d);
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_give(ends, d->mark, &origin, a, ret, err) == 0)
 		return 0;
@@ -77,7 +77,7 @@ int made_link_detach(void *ctx, struct manager_device *d, const struct device_at
 int made_link_reclaim(void *ctx, struct manager_device *d, struct err *err)
 {
 	const char *kind = d->ops->made_link(ctx, d).kind;
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_get_named(&d->host->nl, d->name, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 1 : -1;

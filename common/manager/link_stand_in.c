@@ -16,7 +16,7 @@ int link_stand_in_add(const struct link_ends *ends, const char *name, uint32_t m
 		.netns_fd = -1,
 		.veth = {WIRE_NAME, WIRE_MAC, ends->pod_netns_fd, MIN(mtu, ETH_MAX_MTU)},
 	};
-	cleanup_link_info struct link_info wire = {0};
+	cleanup_link_info struct link_info wire = {};
 
 	if (nl_child_add(ends->pod, &pair, err) == 0 &&
 		nl_link_get(ends->pod, WIRE_NAME, &wire, err) == 0 &&
@@ -31,7 +31,7 @@ int link_stand_in_set_up(const struct link_ends *ends, const char *mark,
 	const struct device_attach *a, struct err *err)
 {
 	const struct link_origin origin = {.name = a->allocation->device->name};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct device_attach_result unused;
 	int rc;
 

@@ -9,7 +9,7 @@ static struct link_view read_view(
 	struct manager *m, const struct manager_device *d, struct parent_mtu *ret_mtu)
 {
 	const struct device_config *config = d->alloc->config;
-	struct link_view view = {0};
+	struct link_view view = {};
 	uint64_t hash = 0;
 
 	if (m->ops->type->moves_link && config_has_routing(config)) {
@@ -20,7 +20,7 @@ static struct link_view read_view(
 		strlist_add_once(&m->routed, d->name);
 		hash = 1 + link_cluster_hash(&m->host->net, config);
 	}
-	*ret_mtu = (struct parent_mtu){0};
+	*ret_mtu = (struct parent_mtu){};
 	if (m->ops->view)
 		hash += m->ops->view(m->ctx, d, ret_mtu);
 	view.mtu = ret_mtu->now;
@@ -58,8 +58,7 @@ struct link_view link_view_of_attach(struct manager *m, const struct manager_dev
 
 void link_view_compare(struct manager *m, const struct manager_device *d, struct strlist *to)
 {
-	const struct link_view before =
-		d->alloc->view ? *d->alloc->view : (struct link_view){0};
+	const struct link_view before = d->alloc->view ? *d->alloc->view : (struct link_view){};
 	struct parent_mtu mtu;
 	const struct link_view now = read_view(m, d, &mtu);
 

@@ -104,7 +104,7 @@ static bool is_prepared(const void *ctx, const char *device)
 /* Such that statd takes it. Returns a hash of all of it. */
 static uint64_t fit(struct manager *m, struct device_list *inventory)
 {
-	cleanup_strlist struct strlist left_out = {0};
+	cleanup_strlist struct strlist left_out = {};
 	uint64_t hash = device_list_fit(inventory, is_prepared, m, &left_out);
 
 	for (size_t i = 0; i < left_out.n; i++)
@@ -145,7 +145,7 @@ static void report_names(struct manager *m, enum api_method method, struct strli
 /* What is on its way when the connection ends is lost; therefore each restore finds it again. */
 void manager_report_news(struct manager *m)
 {
-	struct strlist suspects = {0};
+	struct strlist suspects = {};
 
 	if (m->statd.state != STATD_READY)
 		return;
@@ -211,7 +211,7 @@ static int discover(
 /* always: even if it is the one that was reported last. */
 static void report_inventory(struct manager *m, bool always)
 {
-	struct device_list inventory = {0};
+	struct device_list inventory = {};
 	struct err err = ERR_INIT;
 	uint64_t hash = 0;
 	int rc;
@@ -320,8 +320,8 @@ void manager_keep_prepared(
 /* A link that is as its attach has left it needs no other one. */
 static void look_at_link(struct manager *m, const struct device_alloc *a, struct restore_verdict *ret)
 {
-	cleanup_manager_device struct manager_device d = {0};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_manager_device struct manager_device d = {};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 
 	if (!a->link || link_at_place(&m->host->nl, a->link, &link, &err) < 0 ||
@@ -338,7 +338,7 @@ static void look_at_link(struct manager *m, const struct device_alloc *a, struct
 /* Only what may be wrong costs a call. The files of a function may have other numbers by now. */
 static void verify_restored(struct manager *m, const struct device_alloc *a, struct restore_verdict *ret)
 {
-	struct device_verdict verdict = {0};
+	struct device_verdict verdict = {};
 	bool is_doubtful;
 	struct err err;
 
@@ -375,7 +375,7 @@ void manager_on_restore(void *ctx, struct rpc_call *call, const void *request, i
 {
 	const struct alloc_list *list = request;
 	struct restore_result result = {.verdicts.n = list->allocations.n};
-	struct device_list inventory = {0};
+	struct device_list inventory = {};
 	struct manager *m = ctx;
 	struct err err = ERR_INIT;
 	uint64_t hash = 0;
@@ -453,7 +453,7 @@ void manager_on_configure(
 	void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	struct manager *m = ctx;
-	struct empty none = {0};
+	struct empty none = {};
 	struct err err = ERR_INIT;
 
 	if (m->statd.state != STATD_READY) {

@@ -83,7 +83,7 @@ void manager_on_tidy(uv_timer_t *timer)
 
 static int free_device(struct manager *m, const struct device_alloc *a, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
 
 	stop_watches(m, a);
@@ -129,7 +129,7 @@ static int check_offered(struct manager *m, const struct device_alloc *a, bool i
 static int run(struct manager *m, const struct device_alloc *a, manager_device_op *op,
 	struct device_result *ret, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	int rc;
 
 	if (manager_device_open(m->ops, m->host, a, &d, err) < 0)
@@ -205,7 +205,7 @@ static int serve_check(struct manager *m, const void *request, int *fds,
 	void *result, struct err *err)
 {
 	struct name_list_result *r = result;
-	cleanup_nl struct nl pod = {0};
+	cleanup_nl struct nl pod = {};
 
 	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, &r->taken, err);
 }
@@ -213,7 +213,7 @@ static int serve_check(struct manager *m, const void *request, int *fds,
 static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
-	cleanup_nl struct nl pod = {0};
+	cleanup_nl struct nl pod = {};
 
 	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_probe(&pod, request, result, err);
 }
@@ -237,7 +237,7 @@ static int without_not_found(int rc, struct err *err)
 
 static int serve_survey(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	const struct device_survey *survey = request;
 
 	if (update_node_net(m, err) < 0 || manager_device_open(m->ops, m->host, survey->allocation, &d, err) < 0)
@@ -253,7 +253,7 @@ static const char *find_uplink(const struct manager *m, const struct manager_dev
 
 static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	const struct device_ask *ask = request;
 	char uplink[IFNAMSIZ];
 
@@ -266,7 +266,7 @@ static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, vo
 static void inspect_gids(struct manager *m, const struct link_inspection *k, struct link_findings *to)
 {
 	const struct device_alloc *a = k->request->allocation;
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	cleanup_close int dir = -1;
 	struct err none;
 
@@ -280,8 +280,8 @@ static void inspect_gids(struct manager *m, const struct link_inspection *k, str
 /* A port that differs explains a silent router. statd is notified, so that it has the port mended. */
 static void inspect_port(struct manager *m, const struct device_alloc *a, struct link_findings *to)
 {
-	cleanup_manager_device struct manager_device d = {0};
-	struct device_verdict verdict = {0};
+	cleanup_manager_device struct manager_device d = {};
+	struct device_verdict verdict = {};
 	struct err none;
 
 	if (!m->ops->mend || manager_device_open(m->ops, m->host, a, &d, &none) < 0)
@@ -300,7 +300,7 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 {
 	const struct device_inspect *r = request;
 	struct link_findings *found = result;
-	cleanup_nl struct nl pod = {0};
+	cleanup_nl struct nl pod = {};
 	const struct link_inspection k = {&pod, &m->host->nl, m->host->netns_fd, &m->host->net, r};
 
 	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
@@ -318,7 +318,7 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 
 static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
-	cleanup_nl struct nl alone = {0};
+	cleanup_nl struct nl alone = {};
 
 	return open_pod(m, fds[0], &alone, err) < 0 ? -1 : link_ask_alone(&alone, &m->host->nl, m->host->netns_fd, request, result, err);
 }
@@ -398,7 +398,7 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 	const struct device_config *config = a->allocation->config;
 	const bool had_note = a->allocation->has_note.v, replaces_note = r->note || r->device;
 	const bool is_set_anew = !r->was_there.v || strlist_has(&a->change->paths, "interface.mtu");
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	cleanup_free char *note = NULL;
 	struct err gone;
 
@@ -456,8 +456,8 @@ static int serve_attach(struct manager *m, const void *request, int *fds, void *
 	struct err *err)
 {
 	const struct device_attach *a = request;
-	cleanup_moving struct moving mv = {0};
-	struct link_change change = {0};
+	cleanup_moving struct moving mv = {};
+	struct link_change change = {};
 	int rc;
 
 	if (moving_init(m, a, fds, &mv, err) < 0)
@@ -476,7 +476,7 @@ static int serve_try(struct manager *m, const void *request, int *fds, void *res
 {
 	const struct device_attach *a = request;
 	struct device_try_result *r = result;
-	cleanup_moving struct moving mv = {0};
+	cleanup_moving struct moving mv = {};
 	int rc = 0;
 
 	if (!m->ops->stand_in)
@@ -496,10 +496,10 @@ static int serve_try(struct manager *m, const void *request, int *fds, void *res
 static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	const struct device_rdma *rdma = request;
 	struct device_result *r = result;
-	cleanup_nl struct nl pod = {0};
+	cleanup_nl struct nl pod = {};
 	int rc;
 
 	if (!m->ops->rdma)
@@ -522,7 +522,7 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 {
 	const struct device_attach *a = request;
 	struct device_free_result *r = result;
-	cleanup_moving struct moving mv = {0};
+	cleanup_moving struct moving mv = {};
 	int rc;
 
 	if (moving_init(m, request, fds, &mv, err) < 0)
@@ -538,7 +538,7 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 	struct device_reclaim_result *r = result;
 	int rc;
 
@@ -558,7 +558,7 @@ static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED
 /* A device that was created again at once may differ in nothing else. */
 static void verify_files(const struct manager *m, const struct device_alloc *a, struct device_verdict *ret)
 {
-	cleanup_file_numbers struct file_numbers present = {0};
+	cleanup_file_numbers struct file_numbers present = {};
 
 	if (ret->lost || a->files.n == 0)
 		return;
@@ -571,8 +571,8 @@ static void verify_files(const struct manager *m, const struct device_alloc *a, 
 
 int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
-	cleanup_strlist struct strlist changes = {0};
+	cleanup_manager_device struct manager_device d = {};
+	cleanup_strlist struct strlist changes = {};
 
 	if (manager_device_open(m->ops, m->host, a, &d, err) < 0 ||
 		(m->ops->verify && m->ops->verify(m->ctx, &d, ret, err) < 0))
@@ -608,7 +608,7 @@ static int serve_verify(struct manager *m, const void *request, int *fds UNUSED,
 
 static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 
 	if (!m->ops->mend)
 		return err_set(err, ERR_INVALID, "manager '%s' does not support device.mend", m->ops->type->name);
@@ -698,7 +698,7 @@ static void log_line_init(enum api_method method, const void *request, struct lo
 	const struct device_attach *attach = moves ? request : NULL;
 	const struct device_alloc *a = moves ? attach->allocation : request;
 
-	*ret = (struct log_line){0};
+	*ret = (struct log_line){};
 	if (!operations[method].done[0])
 		return;
 	ret->device = xstrdup(a->device->name);
@@ -730,7 +730,7 @@ static void serve(void *ctx, struct rpc_call *call, const void *request, int *fd
 {
 	const enum api_method method = rpc_call_method(call);
 	const struct rec_desc *desc = api_method_info(method)->result;
-	cleanup_log_line struct log_line line = {0};
+	cleanup_log_line struct log_line line = {};
 	void *result = xcalloc(1, desc->size);
 	struct manager *m = ctx;
 	struct err err = ERR_INIT;

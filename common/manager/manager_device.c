@@ -51,7 +51,7 @@ int manager_device_run(const struct manager_ops *ops, void *ctx, struct manager_
 	const struct device_alloc *a, manager_device_op *op, struct device *ret,
 	struct err *err)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 
 	if (manager_device_open(ops, host, a, &d, err) < 0)
 		return -1;
@@ -118,7 +118,7 @@ static void add_leftover(
 int manager_find_leftovers(const struct manager_ops *ops, void *ctx, struct manager_host *host,
 	const struct strlist *claim_uids, struct device_audit_result *ret, struct err *err)
 {
-	cleanup_link_list struct link_list found = {0};
+	cleanup_link_list struct link_list found = {};
 
 	if (ops->tidy && ops->tidy(ctx, err) < 0)
 		return -1;

@@ -14,11 +14,11 @@ static int find_holder(const struct manager_device *d, const char *uplink, const
 	const struct node_net *net = &d->host->net;
 	const uint16_t vlan = (uint16_t)d->alloc->config->vlan.v;
 	bool is_shared = false;
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	(void)ip_parse(address, &ip);
 	for (size_t i = 0; i < net->own.n && !is_shared; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (ip_compare(net->own.v[i].ip, ip) != 0)
 			continue;
@@ -55,7 +55,7 @@ static bool is_other_with_mac(const void *device, const struct link_info *link)
 static int find_mac_holder(const struct manager_device *d, char **ret, struct err *err)
 {
 	const struct interface_options *options = config_interface(d->alloc->config);
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct ip_prefix host;
 	int ifindex;
 

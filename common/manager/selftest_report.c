@@ -24,7 +24,7 @@ static void add_head(struct selftest_report *report, const char *line)
 void selftest_report_head(struct selftest_report *report, const char *format, ...)
 {
 	cleanup_buf struct buf line = BUF_INIT;
-	struct utsname system = {0};
+	struct utsname system = {};
 	va_list arguments;
 
 	if (report->head.n == 0 && uname(&system) == 0) {

@@ -40,7 +40,7 @@ static void collect_metrics(void *ctx)
 static const struct http_page pages[] = {
 	{"/metrics", METRIC_TEXT_TYPE, write_metrics, collect_metrics},
 	{"/healthz", "text/plain", write_health, NULL},
-	{0},
+	{},
 };
 
 void metrics_endpoint_defer(struct metrics_endpoint *e, void (*collect)(void *ctx))

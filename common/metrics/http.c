@@ -275,7 +275,7 @@ static socklen_t parse_address(const char *text, union ip_address *ret)
 	cleanup_free char *host = NULL;
 	int64_t port;
 
-	*ret = (union ip_address){0};
+	*ret = (union ip_address){};
 	if (!colon || parse_i64(colon + 1, 1, UINT16_MAX, &port) < 0)
 		return 0;
 	host = is_v6 ? xmemdup0(text + 1, (size_t)(colon - text) - 2)

@@ -40,7 +40,7 @@ static void read_memory(int fd, struct process_figures *ret)
 /* readdir(3) would need a stream, which can only be made from a new descriptor. */
 static double count_entries(int dir_fd)
 {
-	_Alignas(struct dirent64) char entries[ENTRIES_SIZE];
+	alignas(struct dirent64) char entries[ENTRIES_SIZE];
 	size_t count = 0;
 	ssize_t n;
 

@@ -131,7 +131,7 @@ static void relate_address(const struct address_option *a, const struct ip_prefi
 
 static struct relation relation_to(const struct device_config *c, const struct ip_prefix *ip)
 {
-	struct relation r = {0};
+	struct relation r = {};
 
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++)
 		relate_address(&c->interface->addresses.v[i], ip, &r);

@@ -319,7 +319,7 @@ REC_DESC(rec_interface_options, struct interface_options, "interface", interface
 
 const struct interface_options *config_interface(const struct device_config *config)
 {
-	static const struct interface_options none = {0};
+	static const struct interface_options none = {};
 
 	return config && config->interface ? config->interface : &none;
 }

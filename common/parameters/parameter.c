@@ -187,7 +187,7 @@ bool parameter_is_equal(
 
 static void drop_key(struct strmap *map, const char *key)
 {
-	struct strmap rest = {0};
+	struct strmap rest = {};
 
 	LIST_FOR_EACH (const struct strmap_entry, entry, map)
 		if (strcmp(entry->key, key) != 0)

@@ -110,7 +110,7 @@ struct parameter_at {
 /* Goes to the next parameter that config sets, or to the next row if config is NULL. */
 bool parameter_next(const struct device_config *config, struct parameter_at *at);
 #define FOR_EACH_PARAMETER(at, config)                                                         \
-	for (struct parameter_at at = {0}; parameter_next(config, &at);)
+	for (struct parameter_at at = {}; parameter_next(config, &at);)
 
 /* The row of a path in any case, or NULL. *ret_outer: that of its first name, or NULL. */
 const struct parameter *parameter_find(const char *path, const struct parameter **ret_outer);

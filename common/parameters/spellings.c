@@ -73,7 +73,7 @@ static int move_dhcp(struct interface_options *i, struct err *err)
 		i->addressing.v = i->dhcp.v ? ADDRESSING_DHCP : ADDRESSING_STATIC;
 		i->addressing.set = true;
 	}
-	i->dhcp = (struct rec_bool){0};
+	i->dhcp = (struct rec_bool){};
 	return 0;
 }
 
@@ -124,7 +124,7 @@ static bool names_addresses(const struct device_config *c)
 
 static void drop_addresses(struct device_config *c)
 {
-	struct interface_options *i = c->interface, dropped = {0};
+	struct interface_options *i = c->interface, dropped = {};
 
 	free(take_ptr(c->ipv4_address));
 	free(take_ptr(c->ipv6_address));
@@ -140,7 +140,7 @@ static void drop_addresses(struct device_config *c)
 int parameters_add_defaults(
 	struct device_config *c, const struct device_config *defaults, struct err *err)
 {
-	struct device_config merged = {0};
+	struct device_config merged = {};
 
 	if (!defaults)
 		return 0;
@@ -184,7 +184,7 @@ int parameters_settle(struct device_config *c, struct err *err)
 	if (!i)
 		return 0;
 	if (!i->stable_mac.v || config_mac(c))
-		i->stable_mac = (struct rec_bool){0};
+		i->stable_mac = (struct rec_bool){};
 	if (c->routes.v && c->routes.n == 0 && config_has_addresses(c))
 		config_learnt(c)->routes = (struct rec_bool){.v = false, .set = true};
 	if (i->addr_gen_mode.set && strmap_get(&c->sysctl_ipv6, "stable_secret")) {

@@ -101,7 +101,7 @@ RECORD(rec_address_range, struct address_range, "a range", check_range, "a part 
 
 struct ip_set address_range_set(const struct address_range *r)
 {
-	struct ip_set set = {0};
+	struct ip_set set = {};
 
 	ip_set_append(&set, span_of(r));
 	if (r->gateway) {
@@ -115,8 +115,8 @@ struct ip_set address_range_set(const struct address_range *r)
 /* Adds nothing if the range is not of the wanted sort. Returns whether it is valid. */
 static bool add_range(const json_t *object, bool is_reserved, uint32_t space, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set set = {0};
-	struct address_range range = {0};
+	cleanup_ip_set struct ip_set set = {};
+	struct address_range range = {};
 	struct err err;
 
 	if (rec_decode(&rec_address_range, object, REC_LENIENT, "", NULL, &range, &err) < 0)
@@ -137,7 +137,7 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 {
 	const json_t *ranges = json_object_get(pool, "ranges");
 	const size_t n = json_array_size(ranges);
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 
 	if (n == 0 || n > MAX_POOL_RANGES || json_is_true(json_object_get(pool, "nodeLocal")))
 		return false;
@@ -151,7 +151,7 @@ bool address_ranges_of_pool(const json_t *pool, struct ip_set *to)
 
 struct ip_set address_ranges_reserved(const json_t *spec)
 {
-	struct ip_set all = {0};
+	struct ip_set all = {};
 
 	JSON_FOR_EACH (pool, json_object_get(spec, "addressPools"))
 		JSON_FOR_EACH (range, json_object_get(pool, "ranges"))
@@ -162,7 +162,7 @@ struct ip_set address_ranges_reserved(const json_t *spec)
 
 struct ip_set address_range_decode_set(const json_t *range)
 {
-	struct ip_set set = {0};
+	struct ip_set set = {};
 
 	(void)add_range(range, false, 0, &set);
 	return set;

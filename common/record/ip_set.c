@@ -28,7 +28,7 @@ struct ip ip_of(const struct ip_prefix *prefix)
 struct ip_prefix ip_broadcast_of(const struct ip_prefix *prefix)
 {
 	if (prefix->bits != 32 || prefix->length > 30)
-		return (struct ip_prefix){0};
+		return (struct ip_prefix){};
 	return ip_to_prefix(ip_span_of(prefix).last);
 }
 
@@ -189,7 +189,7 @@ void ip_set_fini(struct ip_set *set)
 
 	if (array && --array->n_sets == 0)
 		free(array);
-	*set = (struct ip_set){0};
+	*set = (struct ip_set){};
 }
 
 struct ip_set ip_set_share(const struct ip_set *set)
@@ -229,7 +229,7 @@ static void unshare_array(struct ip_set *set)
 	if (!set->v || array_of(set)->n_sets == 1)
 		return;
 	array_of(set)->n_sets--;
-	*set = (struct ip_set){0};
+	*set = (struct ip_set){};
 	LIST_FOR_EACH (const struct ip_span, span, &shared)
 		append_to_own(set, *span);
 }
@@ -317,7 +317,7 @@ static void append_without(struct ip_set *to, struct ip_span span, const struct 
 
 struct ip_set ip_set_without(const struct ip_set *set, const struct ip_set *other)
 {
-	struct ip_set rest = {0};
+	struct ip_set rest = {};
 
 	for (size_t i = 0; i < set->n; i++)
 		append_without(&rest, set->v[i], other);
@@ -362,7 +362,7 @@ static uint64_t find_common(const struct ip_set *a, const struct ip_set *b, stru
 
 struct ip_set ip_set_common(const struct ip_set *set, const struct ip_set *other)
 {
-	struct ip_set common = {0};
+	struct ip_set common = {};
 
 	(void)find_common(set, other, &common);
 	return common;
@@ -377,7 +377,7 @@ bool ip_set_has(const struct ip_set *set, struct ip ip)
 
 struct ip_set ip_set_take(struct ip_set *set, uint64_t n, size_t max_spans)
 {
-	struct ip_set taken = {0};
+	struct ip_set taken = {};
 	size_t whole = 0;
 
 	unshare_array(set);
@@ -418,7 +418,7 @@ bool ip_set_equal(const struct ip_set *a, const struct ip_set *b)
 
 struct ip_set ip_set_parse(const struct strlist *spans)
 {
-	struct ip_set set = {0};
+	struct ip_set set = {};
 	struct ip_span span;
 
 	for (size_t i = 0; i < spans->n; i++)
@@ -449,7 +449,7 @@ uint64_t ip_set_count_common(const struct ip_set *a, const struct ip_set *b)
 
 struct ip_set ip_set_of_family(const struct ip_set *set, bool is_v6)
 {
-	struct ip_set own = {0};
+	struct ip_set own = {};
 
 	for (size_t i = 0; i < set->n; i++)
 		if (ip_is_v6(set->v[i].first) == is_v6)
@@ -470,7 +470,7 @@ void ip_set_add_in_space(struct ip_set *set, const struct ip_set *other, uint32_
 
 struct ip_set ip_set_in_space(const struct ip_set *set, uint32_t space)
 {
-	struct ip_set moved = {0};
+	struct ip_set moved = {};
 
 	ip_set_add_in_space(&moved, set, space);
 	return moved;

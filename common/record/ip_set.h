@@ -6,7 +6,6 @@
  * A zeroed struct is the empty set.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -11,7 +11,7 @@
 void mp_doc_fini(struct mp_doc *doc)
 {
 	msgpack_zone_free(doc->zone);
-	*doc = (struct mp_doc){0};
+	*doc = (struct mp_doc){};
 }
 
 static void begin_doc(struct mp_doc *doc)
@@ -33,7 +33,7 @@ const msgpack_object *mp_open(struct mp_doc *doc, const void *data, size_t len)
 
 ssize_t mp_read(struct mp_doc *doc, const void *data, size_t len, size_t max_bytes, struct err *err)
 {
-	struct mp_scan scan = {0};
+	struct mp_scan scan = {};
 	const int rc = mp_scan(&scan, data, len, max_bytes, err);
 
 	if (rc == 0)
@@ -292,7 +292,7 @@ static msgpack_object text_object(const char *text, size_t len)
 
 static msgpack_object object_of(msgpack_zone *zone, const json_t *tree)
 {
-	msgpack_object o = {MSGPACK_OBJECT_NIL, {.map = {0}}};
+	msgpack_object o = {MSGPACK_OBJECT_NIL, {.map = {}}};
 
 	if (json_is_string(tree))
 		return text_object(json_string_value(tree), json_string_length(tree));
@@ -326,7 +326,7 @@ const msgpack_object *mp_of_tree(struct mp_doc *doc, const json_t *tree)
 
 void mp_encode(const json_t *tree, struct buf *out)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	mp_put(out, mp_of_tree(&doc, tree));
 }

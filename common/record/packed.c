@@ -48,7 +48,7 @@ const msgpack_object *packed_unpack(struct mp_doc *doc, const struct packed *p)
 
 json_t *packed_open(const struct packed *p)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	return p ? mp_tree(packed_unpack(&doc, p)) : NULL;
 }
@@ -69,14 +69,14 @@ bool packed_equal(const struct packed *a, const struct packed *b)
 
 char *packed_text(const struct packed *p, const char *outer, const char *inner)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	return mp_strdup(mp_find(mp_find(packed_unpack(&doc, p), outer), inner));
 }
 
 int64_t packed_int(const struct packed *p, const char *outer, const char *inner)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const msgpack_object *number = mp_find(mp_find(packed_unpack(&doc, p), outer), inner);
 
 	return mp_type(number) == MP_INT ? number->via.i64 : -1;
@@ -84,7 +84,7 @@ int64_t packed_int(const struct packed *p, const char *outer, const char *inner)
 
 size_t packed_size(const struct packed *p)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const msgpack_object *map = packed_unpack(&doc, p);
 
 	return mp_type(map) == MP_MAP ? map->via.map.size : 0;

@@ -60,7 +60,7 @@ void strmap_fini(struct strmap *m)
 		free(m->v[i].value);
 	}
 	free(m->v);
-	*m = (struct strmap){0};
+	*m = (struct strmap){};
 }
 
 /* --- freeing ------------------------------------------------------------------------------ */
@@ -232,7 +232,7 @@ static void *copy_to_block(void *ctx, const void *data, size_t size, size_t alig
 void *rec_freeze(
 	const struct rec_desc *desc, const void *rec, const char *text, const char **ret_text)
 {
-	struct block b = {0};
+	struct block b = {};
 	void *frozen = NULL;
 
 	for (int pass = 0; pass < 2; pass++) {

@@ -13,7 +13,7 @@
  * a flag, sub-records are pointers. Lists and maps are empty when unset. Only with REC_CLEARS there is
  * a difference: the array of an empty list that was given is not NULL.
  *
- * A struct must be zeroed (`= {0}`) before its first decode. A failed decode leaves it zeroed.
+ * A struct must be zeroed (`= {}`) before its first decode. A failed decode leaves it zeroed.
  */
 
 #include <jansson.h>

@@ -417,7 +417,7 @@ static int decode_elements(const struct decoder *d, const struct mp_path *at,
 {
 	const uint32_t n = rec_is_map(f) ? v->via.map.size : v->via.array.size;
 	const size_t max = bound(f, REC_MAX_ITEMS);
-	struct raw_list l = {0};
+	struct raw_list l = {};
 	int r = 0;
 
 	if (n > max)
@@ -642,7 +642,7 @@ static int decode_member(const struct decoder *d, const struct mp_path *at,
 static int decode_record(const struct decoder *d, const struct mp_path *at,
 	const struct rec_desc *desc, const msgpack_object *map, void *rec)
 {
-	const msgpack_object *values[MAX_FIELDS] = {0};
+	const msgpack_object *values[MAX_FIELDS] = {};
 	int r;
 
 	assert(desc->n_fields <= MAX_FIELDS);
@@ -676,7 +676,7 @@ int rec_unpack(const struct rec_desc *desc, const msgpack_object *from, void *re
 
 int rec_from_packed(const struct rec_desc *desc, const struct packed *from, void *rec, struct err *err)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	return rec_unpack(desc, packed_unpack(&doc, from), rec, err);
 }
@@ -685,7 +685,7 @@ int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mo
 	const char *root, const struct rec_source *source, void *rec, struct err *err)
 {
 	const struct decoder d = {mode, root, tree, source, err, desc};
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	return decode(&d, desc, mp_of_tree(&doc, tree), rec);
 }

@@ -111,7 +111,7 @@ void rec_pack(const struct rec_desc *desc, const void *rec, struct buf *to)
 json_t *rec_encode(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	rec_pack(desc, rec, &bytes);
 	return mp_tree(mp_open(&doc, bytes.data, bytes.len));
@@ -120,7 +120,7 @@ json_t *rec_encode(const struct rec_desc *desc, const void *rec)
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err;
 
 	rec_pack(desc, rec, &bytes);

@@ -7,8 +7,6 @@
  * text is no other spelling of such a value.
  */
 
-#include <stdbool.h>
-
 /* "02-00-00-00-00-01", "0200.0000.0001", "020000000001", "2:0:0:0:0:1" */
 char *spelling_of_mac(const char *text);
 /* "3b:00.2", "0000:3B:00.2" */

@@ -3,8 +3,6 @@
 
 /* The state of an allocation. statd/state_machine/next_step.h says which state may follow which. */
 
-#include <stdbool.h>
-
 enum allocation_state {
 	STATE_HELD,      /* known only from its claim's status; its setup may be lost */
 	STATE_PREPARING, /* its setup may have begun */

@@ -30,7 +30,7 @@ void udp_answers_set_direct(
 struct ip_set udp_answers_direct(const struct udp_answers *a, const char *address)
 {
 	cleanup_free char *text = xstrdup_opt(strmap_get(&a->direct, address));
-	struct ip_set peers = {0};
+	struct ip_set peers = {};
 	struct ip_span span;
 
 	for (char *rest = text; rest && peers.n < MAX_DIRECT_SPANS;)

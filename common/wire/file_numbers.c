@@ -30,7 +30,7 @@ void file_numbers_fini(struct file_numbers *numbers)
 	LIST_FOR_EACH (struct file_number, each, numbers)
 		rec_fini(&rec_file_number, each);
 	free(numbers->v);
-	*numbers = (struct file_numbers){0};
+	*numbers = (struct file_numbers){};
 }
 
 struct file_number file_number_of(enum file_series series, unsigned number)

@@ -24,7 +24,7 @@ void lacks_fini(struct lacks *lacks)
 	LIST_FOR_EACH (struct lack, lack, lacks)
 		rec_fini(&rec_lack, lack);
 	free(lacks->v);
-	*lacks = (struct lacks){0};
+	*lacks = (struct lacks){};
 }
 
 static char *fit_text(const char *text, size_t max_bytes)

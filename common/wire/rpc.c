@@ -234,8 +234,8 @@ static void on_refused(struct rpc_stream *stream, struct buf *message, const str
 {
 	struct rpc_conn *conn = container_of(stream, struct rpc_conn, stream);
 	struct rpc_pending *p;
-	cleanup_mp_doc struct mp_doc doc = {0};
-	struct rpc_message m = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
+	struct rpc_message m = {};
 
 	(void)rpc_message_read(mp_open(&doc, message->data, message->len), &m);
 	message->len = 0;

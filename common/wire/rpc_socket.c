@@ -163,7 +163,7 @@ static void on_accepted(void *ctx, int *fd)
 {
 	struct rpc_server *s = ctx;
 	struct server_conn *c;
-	struct rpc_peer peer = {0};
+	struct rpc_peer peer = {};
 	struct err err;
 	char uid[16];
 
@@ -237,7 +237,7 @@ static int client_connect(const char *path, const struct rpc_listen *def, struct
 {
 	cleanup_close int fd = -1;
 	struct sockaddr_un address;
-	struct rpc_peer peer = {0};
+	struct rpc_peer peer = {};
 
 	if (socket_address(path, &address, err) < 0)
 		return -1;

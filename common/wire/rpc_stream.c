@@ -79,7 +79,7 @@ int rpc_peer_of(int fd, struct rpc_peer *ret, struct err *err)
  * only SO_PASSRIGHTS keeps it out. */
 void rpc_close_received(int *fds, size_t n)
 {
-	const struct linger none = {0};
+	const struct linger none = {};
 
 	for (size_t i = 0; i < n; i++) {
 		if (fds[i] >= 0)
@@ -249,7 +249,7 @@ static int send_some(struct rpc_stream *s, struct out_message *m)
 		union {
 			char bytes[CMSG_SPACE(sizeof(int) * RPC_MAX_FDS)];
 			struct cmsghdr head;
-		} control = {0};
+		} control = {};
 		struct iovec iov = {m->bytes.data + m->sent, m->bytes.len - m->sent};
 		struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
 		ssize_t n;
@@ -351,7 +351,7 @@ int rpc_stream_take(struct rpc_stream *s, size_t n, int fds[static RPC_MAX_FDS])
 	buf_shift(&s->in, s->scan.at);
 	drop_empty(&s->in);
 	(void)uv_timer_stop(&s->message_timer);
-	s->scan = (struct mp_scan){0};
+	s->scan = (struct mp_scan){};
 
 	for (size_t i = 0; i < RPC_MAX_FDS; i++)
 		fds[i] = -1;

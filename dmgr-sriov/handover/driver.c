@@ -208,7 +208,7 @@ int driver_renew(struct target *t, struct err *err)
 int driver_renew_now(struct target *t, struct err *err)
 {
 	const struct err missing = {.sys = EAGAIN};
-	struct patience patience = {0};
+	struct patience patience = {};
 	int rc = change(t, "", RENEW_WAIT_MS, err);
 
 	if (rc == MANAGER_UNFINISHED)

@@ -67,8 +67,8 @@ static bool is_away(const struct target *t)
 int function_rdma_try(struct sriov *s, struct manager_device *d, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
-	cleanup_target struct target t = {0};
-	cleanup_nl struct nl host = {0};
+	cleanup_target struct target t = {};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	struct err none;
 
@@ -85,7 +85,7 @@ int function_rdma_record(struct target *t, struct err *err)
 {
 	const struct device_config *config = t->d->alloc->config;
 	const bool is_own = *t->vf.around.rdma;
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	bool is_exclusive, is_first;
 
@@ -131,7 +131,7 @@ int function_rdma_keep_name(struct target *t, struct err *err)
 
 int function_rdma_before_move(const struct target *t, struct err *err)
 {
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	int rc;
 
@@ -147,7 +147,7 @@ int function_rdma_before_move(const struct target *t, struct err *err)
 static int add_soft(const struct target *t, struct nl *nl, const char *if_name, struct err *err)
 {
 	const struct err passing = {.sys = EBUSY};
-	struct patience patience = {0};
+	struct patience patience = {};
 
 	while (rdma_add(nl, t->state->rdma->name, t->state->rdma->kind, if_name, err) < 0) {
 		if (err->sys == EEXIST)
@@ -160,7 +160,7 @@ static int add_soft(const struct target *t, struct nl *nl, const char *if_name, 
 
 int function_rdma_after_move(struct target *t, struct err *err)
 {
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 
 	if (!is_soft(t))
 		return 0;
@@ -255,7 +255,7 @@ int function_rdma_give(struct target *t, const struct device_rdma *request, stru
 	int pod_netns_fd, struct err *err)
 {
 	struct rdma_state *rdma = t->state->rdma;
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	bool is_exclusive;
 	int rc;
@@ -293,7 +293,7 @@ int function_rdma_restore(struct target *t, struct err *err)
 	cleanup_free char *verbs =
 		xasprintf(PCI_DEVICES "/%s/infiniband_verbs", t->state->addr);
 	const struct rdma_state *rdma = t->state->rdma;
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	int rc;
 

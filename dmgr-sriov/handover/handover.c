@@ -61,7 +61,7 @@ static void expect_new_link(struct target *t)
 static int record_link(struct target *t, struct err *err)
 {
 	const struct vf_state *state = t->state;
-	struct patience patience = {0};
+	struct patience patience = {};
 
 	t->state->link = xcalloc(1, sizeof(*state->link));
 	while (link_origin_of(&t->s->host.nl, &t->link, state->link, err) < 0) {
@@ -99,7 +99,7 @@ static void warn_of_mtu(const struct target *t)
 {
 	const struct rec_int asked = config_interface(t->d->alloc->config)->mtu;
 	const uint32_t mtu = asked.set ? (uint32_t)asked.v : t->link.numbers[LINK_MTU];
-	cleanup_link_info struct link_info pf = {0};
+	cleanup_link_info struct link_info pf = {};
 	struct err none;
 
 	if (!target_has_link(t) || !*t->vf.pf_name ||
@@ -157,7 +157,7 @@ static int apply(struct target *t, bool is_setup, struct err *err)
 
 static int reclaim_link(struct target *t, const struct link_origin *origin, struct err *err)
 {
-	struct patience patience = {0};
+	struct patience patience = {};
 
 	while (link_reclaim(&t->s->host.nl, &t->link, t->d->mark, origin, err) < 0)
 		if (!patience_waits(&patience, err) || target_refresh(t, err) < 0)
@@ -265,7 +265,7 @@ static void make_prepared(struct target *t, struct device *ret)
 
 int sriov_observe(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 
 	if (target_open(ctx, d, &t, err) < 0 || target_check(&t, err) < 0 || record(&t, err) < 0)
 		return -1;
@@ -291,7 +291,7 @@ static int check_for_setup(const struct target *t, struct err *err)
 /* Once the driver changes, only device.free can undo the setup; a first call that has started that is unfinished. */
 int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 	bool is_first;
 	int rc = driver_check_settled(ctx, d, err);
 
@@ -329,7 +329,7 @@ static int open_for_pod(struct sriov *s, struct manager_device *d, struct target
 /* The state is the claim's, and stays what the claim's status has. */
 int sriov_recover(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 	const struct vf_state *state = d->state;
 	const bool had_files = state->vfio.v;
 	int rc = driver_check_settled(ctx, d, err);
@@ -587,7 +587,7 @@ int sriov_attach(void *ctx, struct manager_device *d, const struct device_attach
 int sriov_rdma(void *ctx, struct manager_device *d, const struct device_rdma *request,
 	struct nl *pod, int pod_netns_fd, struct device *ret, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 	int rc;
 
 	if (target_open(ctx, d, &t, err) < 0 ||
@@ -632,7 +632,7 @@ int sriov_detach(void *ctx, struct manager_device *d, const struct device_attach
  * claim's row holds the device. */
 int sriov_reclaim(void *ctx, struct manager_device *d, struct err *err)
 {
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 
 	if (target_open(ctx, d, &t, err) < 0)
 		return is_gone(d, err) ? 0 : -1;

@@ -67,7 +67,7 @@ static int check_mlx5(const struct vf_state *state, const char *parameter, struc
 /* INT64_MAX if the device is no VF, or its PF is not on the host. */
 static int64_t read_mtu_of_pf(const struct manager_device *d)
 {
-	cleanup_link_info struct link_info pf = {0};
+	cleanup_link_info struct link_info pf = {};
 	const struct vf_state *state = d->state;
 	struct err none;
 
@@ -83,7 +83,7 @@ int planned_settings_check(const struct sriov *s, struct manager_device *d, stru
 	const int64_t pf_mtu = read_mtu_of_pf(d);
 	const struct vf_state *state = d->state;
 	const struct seen_pf *pf = state->pf_addr ? uplinks_find(s, state->pf_addr) : NULL;
-	cleanup_strlist struct strlist settings = {0}, untried = {0};
+	cleanup_strlist struct strlist settings = {}, untried = {};
 	cleanup_free char *names = NULL;
 
 	list_settings(d, pf && pf->uplink.devlink.eswitch == ESWITCH_SWITCHDEV, &settings);

@@ -83,7 +83,7 @@ static bool roce_lacks_guid(const struct target *t, const char *own)
 static int derive(const struct target *t, char out[static VF_GUID_SIZE], struct err *err)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];
-	cleanup_link_info struct link_info pf = {0};
+	cleanup_link_info struct link_info pf = {};
 	cleanup_free char *identity = NULL;
 	cleanup_free char *in_bond =
 		xasprintf(PCI_DEVICES "/%s/physfn/net/%s/bonding_slave/perm_hwaddr",
@@ -116,7 +116,7 @@ static const char *guid_of_claim(const struct target *t)
 
 static int record_infiniband(struct target *t, struct err *err)
 {
-	struct vf_port now = {0};
+	struct vf_port now = {};
 	const int rc = port_read(&t->s->host.nl, &t->vf, &now, err);
 
 	if (rc != 0)

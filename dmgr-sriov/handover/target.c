@@ -51,7 +51,7 @@ int target_refresh(struct target *t, struct err *err)
 {
 	for (int i = 0; i < 8; i++) {
 		link_info_fini(&t->link);
-		t->link = (struct link_info){0};
+		t->link = (struct link_info){};
 		if (read_function(t, err) < 0)
 			return -1;
 		if (!*t->vf.if_name ||
@@ -126,7 +126,7 @@ static int check_name(const struct target *t, struct err *err)
 int target_check_link_unused(
 	const struct target *t, const struct link_info *link, struct err *err)
 {
-	cleanup_uppers struct uppers uppers = {0};
+	cleanup_uppers struct uppers uppers = {};
 	struct nl *host = &t->s->host.nl;
 
 	if (!link->master && pci_has_upper(t->s->sys_fd, t->state->addr) &&

@@ -50,7 +50,7 @@ static int verify_port(struct sriov *s, struct manager_device *d, const char *li
 {
 	cleanup_target struct target t = {.detail = PCI_NAMES};
 	const struct vf_state *state = d->state;
-	struct port_state port = {0};
+	struct port_state port = {};
 	int rc;
 
 	if (d->alloc->by_cni.v || vf_state_is_physical(state))
@@ -101,10 +101,10 @@ static int verify_on_host(const struct target *t, struct device_verdict *ret, st
 int sriov_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct link_place *place = d->alloc->link;
 	const struct vf_state *state = d->state;
-	cleanup_target struct target t = {0};
+	cleanup_target struct target t = {};
 	struct sriov *s = ctx;
 
 	if (place && link_at_place(&s->host.nl, place, &link, err) == 0) {
@@ -131,7 +131,7 @@ int sriov_verify(
 int sriov_mend(void *ctx, struct manager_device *d, struct port_state *ret, struct err *err)
 {
 	cleanup_target struct target t = {.detail = PCI_NAMES};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	const struct link_place *place = d->alloc->link;
 	struct sriov *s = ctx;
 

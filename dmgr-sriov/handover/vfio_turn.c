@@ -57,7 +57,7 @@ static struct file_number next_of(const struct series *series)
 static bool awaits_bind(const struct sriov *s, const char *device)
 {
 	cleanup_free char *path = NULL;
-	struct vf_state state = {0};
+	struct vf_state state = {};
 	unsigned group, number;
 	bool awaits;
 

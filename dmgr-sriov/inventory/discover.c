@@ -167,7 +167,7 @@ static void open_function(const struct offering *o, const struct pci_vf *vf, str
 
 static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names, const char *mac)
 {
-	cleanup_strlist struct strlist readable = {0};
+	cleanup_strlist struct strlist readable = {};
 	json_t *list;
 
 	link_names_copy(&readable, names);
@@ -348,7 +348,7 @@ static int make_functions(struct sriov *s, struct ports *ports, struct lacks *no
 int sriov_discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct sriov *s = ctx;
-	struct ports ports = {0};
+	struct ports ports = {};
 	const int left = make_functions(s, &ports, &ret->lacks);
 	int rc;
 

@@ -25,7 +25,7 @@ void link_names_copy(struct strlist *to, const struct strlist *from)
 
 bool link_names_are_copy(const struct strlist *copy, const struct strlist *of)
 {
-	cleanup_strlist struct strlist again = {0};
+	cleanup_strlist struct strlist again = {};
 	bool same;
 
 	link_names_copy(&again, of);

@@ -36,7 +36,7 @@ static bool is_needed(const void *ctx, const struct link_info *link)
 /* Removes the links that are not wanted from the list, and returns them. */
 static struct link_list take_others(struct link_list *list, const struct wanted *w)
 {
-	struct link_list others = {0};
+	struct link_list others = {};
 	size_t n = 0;
 
 	LIST_FOR_EACH (const struct link_info, link, list)
@@ -61,7 +61,7 @@ int link_table_read(
 	struct wanted w = wanted_of(names, n_names);
 	int rc = 0;
 
-	*ret = (struct link_table){0};
+	*ret = (struct link_table){};
 	if (w.n)
 		rc = nl_link_find_all(nl, is_needed, &w, &ret->links, err);
 	ret->uppers = uppers_of(take_others(&ret->links, &w));

@@ -17,7 +17,7 @@ static void names_read(struct sriov *s, const struct pci_vf *vf, struct names *r
 {
 	struct err none;
 
-	*ret = (struct names){0};
+	*ret = (struct names){};
 	if (!held_state(s, vf->addr, &ret->was) && *vf->if_name)
 		(void)nl_link_get(&s->host.nl, vf->if_name, &ret->link, &none);
 }
@@ -50,7 +50,7 @@ enum pci_scope nics_scope(const struct sriov *s)
 
 static bool is_selected(struct sriov *s, struct pci_vf *vf)
 {
-	cleanup_names struct names names = {0};
+	cleanup_names struct names names = {};
 	bool is_named;
 
 	names_read(s, vf, &names);
@@ -92,7 +92,7 @@ static bool is_named_exactly(
 int nics_check_addresses(
 	struct sriov *s, const char *addr, const struct link_info *link, struct err *err)
 {
-	cleanup_address_list struct address_list own = {0};
+	cleanup_address_list struct address_list own = {};
 
 	if (s->host.inherits || !link->up || is_named_exactly(s, addr, link))
 		return 0;
@@ -109,7 +109,7 @@ int nics_check_addresses(
 /* A pattern or an address may be that of an adapter which is plugged in later. */
 static void note_missing(struct sriov *s, const char *pattern, struct device_list *to)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	cleanup_free char *text = NULL;
 	struct err none;
 
@@ -139,7 +139,7 @@ void nics_note_missing(struct sriov *s, struct device_list *to)
 	/* virtual functions are offered anyway, and are many: they are read only if a pattern is left */
 	for (int of_virtual = 0; of_virtual <= 1; of_virtual++) {
 		for (size_t f = 0; n_missing > 0 && f < s->scan.n_vfs; f++) {
-			cleanup_names struct names names = {0};
+			cleanup_names struct names names = {};
 			const struct pci_vf *vf = &s->scan.vfs[f];
 
 			if (pci_is_physical(vf) == of_virtual)
@@ -169,7 +169,7 @@ bool nic_was_replugged(const struct vf_state *state, const struct pci_vf *now)
 
 bool nic_was_unplugged(struct sriov *s, const struct vf_state *state)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct pci_vf now;
 	struct err why = ERR_INIT;
 

@@ -21,7 +21,7 @@ const char *pci_errors_describe(const struct sriov *s, const char *addr)
 
 static struct pci_error *add_pci_error(struct sriov *s, const char *addr)
 {
-	struct pci_error e = {0};
+	struct pci_error e = {};
 
 	(void)snprintf(e.addr, sizeof(e.addr), "%s", addr);
 	LIST_ADD(&s->pci_errors, e);

@@ -50,7 +50,7 @@ static bool is_elsewhere(const struct sriov *s, const struct port *p, const stru
 
 static int check_port(struct sriov *s, const struct port *p, struct err *err)
 {
-	cleanup_uppers struct uppers uppers = {0};
+	cleanup_uppers struct uppers uppers = {};
 
 	for (size_t i = 0; i < p->scan->n_vfs; i++)
 		if (is_elsewhere(s, p, &p->scan->vfs[i]))
@@ -83,7 +83,7 @@ static int check_movable(const struct sriov *s, const char *pf_addr, const struc
 int physical_check_unused(
 	struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err)
 {
-	struct pci_scan own = {0};
+	struct pci_scan own = {};
 	struct port port = {.scan = s->has_scan ? &s->scan : &own, .pf_addr = pf_addr, .link = link};
 	int rc = check_movable(s, pf_addr, link, err);
 
@@ -106,7 +106,7 @@ static int record_spoof_checks(struct sriov *s, const char *pf_name, struct vf_s
 	cleanup_buf struct buf checks = BUF_INIT;
 
 	for (unsigned id = 0; id < strlen(state->vf_macs) / VF_MAC_DIGITS; id++) {
-		struct vf_port port = {0};
+		struct vf_port port = {};
 
 		if (nl_vf_get(&s->host.nl, pf_name, id, &port, err) < 0)
 			return -1;
@@ -132,7 +132,7 @@ int physical_record(struct sriov *s, const char *pf_name, struct vf_state *state
 static int return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf, struct err *err)
 {
 	const size_t at = (size_t)vf->id * VF_MAC_DIGITS;
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	char mac[VF_MAC_SIZE];
 	struct err none;
 

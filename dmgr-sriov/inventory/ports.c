@@ -93,7 +93,7 @@ static void add_port(struct sriov *s, const struct sriov_iface *iface,
 static void add_named(
 	struct sriov *s, const struct sriov_iface *iface, struct ports *to, struct lacks *notes)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err none;
 
 	if (is_in_pod(s, iface->if_name))
@@ -144,7 +144,7 @@ static void add_matching(struct sriov *s, const struct sriov_iface *iface,
 
 void ports_open(struct sriov *s, struct ports *ret, struct lacks *notes)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	bool has_patterns = false;
 	struct err err;
 

@@ -76,7 +76,7 @@ void scan_save(struct sriov *s)
 
 static void ask_driver(struct sriov *s, const char *driver)
 {
-	struct ethtool_driver answer = {0};
+	struct ethtool_driver answer = {};
 
 	for (size_t i = 0; i < s->scan.n_vfs && !*answer.version; i++)
 		if (*s->scan.vfs[i].if_name && strcmp(s->scan.vfs[i].driver, driver) == 0)

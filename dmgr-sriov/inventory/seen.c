@@ -15,7 +15,7 @@
 
 static bool is_marked(struct sriov *s, const char *if_name)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 
 	return nl_link_get(&s->host.nl, if_name, &link, &err) == 0 &&
@@ -98,7 +98,7 @@ void seen_set_link(
 /* Changes of a link that is on the host again are reported under its present index. */
 void sriov_settle(void *ctx, const char *device)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct sriov *s = ctx;
 	char addr[PCI_ADDR_SIZE], if_name[IFNAMSIZ];
 	struct seen_vf *vf;
@@ -138,7 +138,7 @@ bool seen_link_changes(struct sriov *s, struct seen_vf *vf, const char *if_name)
  * was prepared with has been elsewhere. */
 static bool was_renamed(const struct sriov *s, const struct pci_vf *vf)
 {
-	struct vf_state was = {0};
+	struct vf_state was = {};
 	bool renamed;
 
 	if (!*vf->if_name || !held_state(s, vf->addr, &was))

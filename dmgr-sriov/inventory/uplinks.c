@@ -36,7 +36,7 @@ void uplinks_fini(struct sriov *s)
 /* Its link has been in a pod since before this process started. */
 static void see_claimed_pf(const struct sriov *s, struct seen_pf *pf)
 {
-	struct vf_state was = {0};
+	struct vf_state was = {};
 
 	if (held_state(s, pf->addr, &was) && was.kernel_if_name)
 		(void)snprintf(pf->name, sizeof(pf->name), "%s", was.kernel_if_name);
@@ -61,7 +61,7 @@ static void see_presence(struct sriov *s, struct seen_pf *pf, bool is_first_look
 static void await_presence(struct sriov *s, const char *pf_name)
 {
 	const struct err detached = {.kind = ERR_BUSY, .sys = ENODEV};
-	struct patience patience = {0};
+	struct patience patience = {};
 	struct ethtool_driver driver;
 
 	do
@@ -73,7 +73,7 @@ static void await_presence(struct sriov *s, const char *pf_name)
 static void see_pf(struct sriov *s, const struct pci_vf *vf, struct seen_pf *ret)
 {
 	const struct seen_pf *before = uplinks_find(s, vf->pf_addr);
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 	const bool is_on_host =
 		*vf->pf_name && nl_link_get(&s->host.nl, vf->pf_name, &link, &err) == 0;
@@ -129,7 +129,7 @@ static void log_carrier(struct seen_pf *pf)
 
 void uplinks_update(struct sriov *s)
 {
-	struct seen_pfs now = {0};
+	struct seen_pfs now = {};
 
 	ARRAY_FOR_EACH (const struct pci_vf, vf, s->scan.vfs, s->scan.n_vfs) {
 		struct seen_pf pf;

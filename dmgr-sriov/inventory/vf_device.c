@@ -28,7 +28,7 @@ struct packed *vf_attributes(const struct vf_state *s, const struct pci_vf *vf, 
 {
 	const uint32_t mtu = usable_mtu(max_mtu ? max_mtu : (uint32_t)s->max_mtu.v, vf);
 	struct pci_surroundings around = vf ? vf->around : (struct pci_surroundings)PCI_SURROUNDINGS_INIT;
-	struct attributes a = {0};
+	struct attributes a = {};
 
 	if (s->rdma)
 		(void)snprintf(around.rdma, sizeof(around.rdma), "%s", s->rdma->name);
@@ -46,7 +46,7 @@ struct packed *vf_attributes(const struct vf_state *s, const struct pci_vf *vf, 
 						  .link_speed = vf->link_speed,
 						  .driver_version = s->bound ? NULL : vf->driver_version,
 						  .uplink = vf->uplink});
-	put_limit(&a, "maxMTU", mtu, &(const struct rec_int){0});
+	put_limit(&a, "maxMTU", mtu, &(const struct rec_int){});
 	put_limit(&a, "rxQueues", vf ? vf->rx_queues : 0, &s->rx_queues);
 	put_limit(&a, "txQueues", vf ? vf->tx_queues : 0, &s->tx_queues);
 	if (vf && vf->uplink)

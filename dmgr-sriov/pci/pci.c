@@ -173,7 +173,7 @@ static int identify(
 	int devices, int device, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct err link = ERR_INIT;
-	struct shared own = {0}, *shared = &own;
+	struct shared own = {}, *shared = &own;
 	const int rc =
 		sysfs_read_link(device, "physfn", vf->pf_addr, sizeof(vf->pf_addr), &link);
 	const bool is_addr = rc == 0 && pci_addr_ok(vf->pf_addr);
@@ -297,7 +297,7 @@ static int read_physical(
 {
 	struct err none;
 	cleanup_close int device = sysfs_open_dir(devices, addr, &none);
-	struct shared own = {0};
+	struct shared own = {};
 	const struct pf *pf;
 	int64_t total = 0;
 	struct stat st;
@@ -327,7 +327,7 @@ static int read_physical(
 int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err)
 {
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
-	cleanup_pf_list struct pf_list pfs = {0};
+	cleanup_pf_list struct pf_list pfs = {};
 	int rc;
 
 	*ret = PCI_VF_INIT;
@@ -375,7 +375,7 @@ enum pci_kind pci_look(int sys_fd, const char *addr, char if_name[static IFNAMSI
 		pci_link_name_of_vf(device, if_name);
 		return PCI_VF;
 	}
-	if (!sysfs_has(device, "sriov_totalvfs") && !is_of_network(device, &(struct shared){0}))
+	if (!sysfs_has(device, "sriov_totalvfs") && !is_of_network(device, &(struct shared){}))
 		return PCI_OTHER;
 	pci_link_name(device, if_name);
 	return PCI_PF;
@@ -489,7 +489,7 @@ static int compare_vfs(const void *a, const void *b)
 
 int pci_scan(int sys_fd, enum pci_scope scope, struct pci_scan *ret, struct err *err)
 {
-	return pci_scan_again(sys_fd, scope, &(const struct pci_scan){0}, ret, err);
+	return pci_scan_again(sys_fd, scope, &(const struct pci_scan){}, ret, err);
 }
 
 int pci_scan_again(int sys_fd, enum pci_scope scope, const struct pci_scan *earlier,
@@ -499,7 +499,7 @@ int pci_scan_again(int sys_fd, enum pci_scope scope, const struct pci_scan *earl
 	struct scanning s = {.scope = scope, .earlier = earlier, .to = ret};
 	int rc;
 
-	*ret = (struct pci_scan){0};
+	*ret = (struct pci_scan){};
 	if (devices < 0)
 		return -1;
 	rc = sysfs_for_each(devices, PCI_DEVICES, DT_UNKNOWN, scan_one, &s, err);
@@ -529,5 +529,5 @@ void pci_scan_fini(struct pci_scan *scan)
 		free(scan->vfs[i].why);
 	free(scan->vfs);
 	strlist_fini(&scan->skipped);
-	*scan = (struct pci_scan){0};
+	*scan = (struct pci_scan){};
 }

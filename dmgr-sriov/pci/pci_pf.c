@@ -60,7 +60,7 @@ int pci_pf_read(int sys_fd, const char *addr, struct pci_pf *ret, struct err *er
 {
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
 
-	*ret = (struct pci_pf){0};
+	*ret = (struct pci_pf){};
 	return devices < 0 ? -1 : read_pf_at(devices, addr, ret, err);
 }
 
@@ -69,7 +69,7 @@ int pci_pf_by_name(int sys_fd, const char *if_name, struct pci_pf *ret, struct e
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
 	char addr[PCI_ADDR_SIZE];
 
-	*ret = (struct pci_pf){0};
+	*ret = (struct pci_pf){};
 	if (devices < 0 || check_any_if_name(if_name, err) < 0)
 		return -1;
 	/* a longer name can only be an alternative one, which sysfs does not have */

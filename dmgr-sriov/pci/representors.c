@@ -36,10 +36,10 @@ void representors_read(struct nl *host, const char *pf_addr, const struct link_i
 	struct representors *ret)
 {
 	const struct owner owner = {pf_addr, uplink};
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	struct err none;
 
-	*ret = (struct representors){0};
+	*ret = (struct representors){};
 	if (nl_link_find_all(host, is_representor, &owner, &links, &none) < 0 || links.n == 0)
 		return;
 	for (size_t i = 0; i < links.n; i++)
@@ -57,5 +57,5 @@ const char *representors_get(const struct representors *all, unsigned vf)
 void representors_fini(struct representors *all)
 {
 	free(all->names);
-	*all = (struct representors){0};
+	*all = (struct representors){};
 }

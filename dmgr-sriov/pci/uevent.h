@@ -4,7 +4,6 @@
 /* The kernel's events when devices are added, removed or bound to another driver: kobject_uevent(),
  * which sends them to NETLINK_KOBJECT_UEVENT. */
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/err.h"

@@ -118,7 +118,7 @@ static int record_numbers(const struct port_wish *w, const struct pci_vf *vf,
 	struct err *err)
 {
 	const bool is_marked = has_mark(link);
-	struct port_numbers before = {0};
+	struct port_numbers before = {};
 
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
 		uint32_t value = now->numbers[i];
@@ -165,7 +165,7 @@ int port_record(struct nl *host, const struct device_alloc *a, const struct pci_
 	const bool mac = !vf->is_infiniband &&
 			 (config_mac(a->config) || w.by_cni || !*link->name || state->bound ||
 				 w.numbers[VF_TRUST].v || w.numbers[VF_SPOOF_CHECK].v);
-	struct vf_port now = {0};
+	struct vf_port now = {};
 	int rc;
 
 	if (check_vlan(&w, err) < 0)
@@ -276,7 +276,7 @@ bool port_list_differences(const struct port_wish *w, const struct vf_port *now,
 int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {
 	const struct port_wish w = port_wish_of(a);
-	cleanup_strlist struct strlist differences = {0};
+	cleanup_strlist struct strlist differences = {};
 	struct vf_port now;
 	const int rc = w.has_vlan || w.has_numbers ? port_read(host, vf, &now, err) : 1;
 
@@ -306,7 +306,7 @@ int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {
 	const struct port_wish w = port_wish_of(a);
-	struct vf_port now = {0}, before;
+	struct vf_port now = {}, before;
 	bool sets_vlan;
 	int rc;
 
@@ -360,7 +360,7 @@ static void choose_numbers(const struct device_alloc *a, const struct pci_vf *vf
 	for (int i = 0; i < VF_NUMBER_MAX; i++) {
 		const struct rec_int *before = state->port ? &state->port->v[i] : NULL;
 
-		ret[i] = (struct rec_int){0};
+		ret[i] = (struct rec_int){};
 		if (!before || !before->set || before->v == now->numbers[i])
 			continue;
 		if (w.by_cni || now->numbers[i] == w.numbers[i].v)
@@ -405,7 +405,7 @@ int port_restore(struct nl *host, const struct device_alloc *a, const struct pci
 	const struct port_wish w = port_wish_of(a);
 	const bool all = w.by_cni && state->port_vlan;
 	struct rec_int before[VF_NUMBER_MAX];
-	struct vf_port now = {0};
+	struct vf_port now = {};
 	struct vf_vlan vlan;
 	bool sets_vlan;
 	int rc;
@@ -428,7 +428,7 @@ int port_leave(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err)
 {
 	struct rec_int before[VF_NUMBER_MAX];
-	struct vf_port now = {0};
+	struct vf_port now = {};
 	const int rc = port_read(host, vf, &now, err);
 	const bool is_in_vlan = !is_same_vlan(&now.vlan, &no_vlan);
 
@@ -459,8 +459,8 @@ int port_leave(
 int port_restore_spoof_check(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, bool is_on, struct err *err)
 {
-	struct rec_int before[VF_NUMBER_MAX] = {0};
-	struct vf_port now = {0};
+	struct rec_int before[VF_NUMBER_MAX] = {};
+	struct vf_port now = {};
 	const int rc = port_read(host, vf, &now, err);
 
 	if (rc != 0)

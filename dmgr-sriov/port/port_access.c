@@ -29,7 +29,7 @@ static int pf_is_away(const struct pci_vf *vf, struct err *err)
 
 int port_read(struct nl *host, const struct pci_vf *vf, struct vf_port *ret, struct err *err)
 {
-	struct patience patience = {0};
+	struct patience patience = {};
 	int rc;
 
 	if (!*vf->pf_name)

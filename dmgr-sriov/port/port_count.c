@@ -23,7 +23,7 @@ struct counted_port {
 static int find_function(
 	const struct sriov *s, const char *name, struct pci_vf *ret, struct err *err)
 {
-	struct vf_state state = {0};
+	struct vf_state state = {};
 	int rc = 1;
 
 	if (held_state_named(s, name, &state) && !vf_state_is_physical(&state))
@@ -59,13 +59,13 @@ static void count_function(
 		return;
 	ret->counters = counters_of(&port->stats.v[id]);
 	ret->counters->v[COUNTER_RX_ERRORS] = ret->counters->v[COUNTER_TX_ERRORS] =
-		(struct rec_int){0};
+		(struct rec_int){};
 }
 
 void sriov_count_ports(
 	void *ctx, const struct device_count *request, struct device_traffic *ret)
 {
-	struct counted_port port = {0};
+	struct counted_port port = {};
 
 	for (size_t i = 0; i < request->devices.n; i++) {
 		const struct counted_device *device = &request->devices.v[i];

@@ -43,7 +43,7 @@ const char *port_mac_wanted(const struct device_alloc *a, const struct vf_state 
 static int write_port(
 	struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
 {
-	struct vf_port wanted = {0};
+	struct vf_port wanted = {};
 
 	(void)snprintf(wanted.mac, sizeof(wanted.mac), "%s", mac);
 	return port_write(host, vf, PORT_MAC, &wanted, err);
@@ -71,7 +71,7 @@ static void make_other(const char *mac, char out[static VF_MAC_SIZE])
  * address first. All zeros would not do: the function reports its own again as soon as it is reset. */
 static int lock_port(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
 {
-	struct vf_port now = {0};
+	struct vf_port now = {};
 	char other[VF_MAC_SIZE];
 
 	if (str_equal(vf->pf_driver, "ice") && port_read(host, vf, &now, err) < 0)
@@ -106,7 +106,7 @@ int port_mac_try(struct nl *host, const struct device_alloc *a, struct link_info
 		else if (!link_is_refusal(err))
 			return -1;
 	}
-	state->mac_untried = (struct rec_bool){0};
+	state->mac_untried = (struct rec_bool){};
 	return 0;
 }
 
@@ -144,7 +144,7 @@ int port_mac_set(struct nl *host, const struct device_alloc *a, const struct pci
 	struct link_info *link, const struct vf_state *state, bool is_setup, struct err *err)
 {
 	const char *mac = port_mac_wanted(a, state);
-	struct vf_port now = {0};
+	struct vf_port now = {};
 
 	if (!mac)
 		return 0;

@@ -121,7 +121,7 @@ static bool has_lost_mac(const struct port_watch *w, const char *link_mac)
 
 static struct port_state describe_port(const struct port_watch *w, bool with_mac)
 {
-	cleanup_strlist struct strlist parts = {0};
+	cleanup_strlist struct strlist parts = {};
 	const bool is_cut_off = port_list_differences(&w->wish, &w->port, &parts) || with_mac;
 
 	if (with_mac)

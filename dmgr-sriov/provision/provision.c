@@ -99,7 +99,7 @@ static bool read_answer(struct provisioner *p, unsigned wait_ms)
 	while (rc < 0 && errno == EINTR);
 	if (rc <= 0)
 		return false;
-	p->pending = (struct provision_request){0};
+	p->pending = (struct provision_request){};
 	if (recv(p->fd, &answer, sizeof(answer), MSG_DONTWAIT) != sizeof(answer)) {
 		close_fd(&p->fd);
 	} else {
@@ -257,7 +257,7 @@ static void leave_alone(struct provisioner *p, const struct pci_pf *pf,
 
 static struct known_pf *remember(struct provisioner *p, const struct pci_pf *pf)
 {
-	struct known_pf added = {0};
+	struct known_pf added = {};
 
 	memcpy(added.addr, pf->addr, sizeof(added.addr));
 	if (!LIST_FIND(&p->pfs, addr, pf->addr))

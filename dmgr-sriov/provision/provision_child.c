@@ -35,7 +35,7 @@ static int write_file(int sys_fd, const char *path, const char *text)
 static struct provision_answer write_count(int sys_fd, const struct provision_request *r)
 {
 	cleanup_free char *path = xasprintf(PCI_DEVICES "/%s/sriov_numvfs", r->addr);
-	struct provision_answer answer = {0};
+	struct provision_answer answer = {};
 	char digits[16];
 	struct err none;
 	int64_t count;

@@ -21,7 +21,7 @@ void rebinds_fini(struct rebinds *all)
 	for (size_t i = 0; i < all->n; i++)
 		close_fd(&all->v[i].fd);
 	free(all->v);
-	*all = (struct rebinds){0};
+	*all = (struct rebinds){};
 }
 
 static bool is_running(struct rebind *r, unsigned wait_ms)
@@ -77,7 +77,7 @@ void rebind_forget(struct rebinds *all, const char *addr)
 static int start(struct rebinds *all, struct provisioner *p, const char *addr,
 	const char *driver, struct err *err)
 {
-	struct rebind r = {0};
+	struct rebind r = {};
 
 	if (count_running(all) >= MAX_RUNNING)
 		return 1;

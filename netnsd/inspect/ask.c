@@ -106,7 +106,7 @@ static int bind_sockets(struct asking *k, struct err *err)
 static struct ip_prefix source_of_question(
 	const struct asking *k, const struct ip_prefix *target)
 {
-	struct ip_prefix best = {0};
+	struct ip_prefix best = {};
 
 	LIST_FOR_EACH (const struct link_address, a, &k->addresses) {
 		if (a->local.bits != target->bits || a->is_tentative || a->is_duplicate)
@@ -153,7 +153,7 @@ static bool is_sent_by_parent(
 /* A frame that the pod's own filter drops is as good as unanswered. */
 static int send_packet(struct asking *k, const struct probe_packet *packet, struct err *err)
 {
-	struct sockaddr_ll parent = {0}, to;
+	struct sockaddr_ll parent = {}, to;
 	const enum ask_socket which =
 		is_sent_by_parent(k, packet, &parent) ? SOCKET_PARENT : socket_of(packet);
 	uint8_t target_mac[LINK_MAC_SIZE / 3];
@@ -208,7 +208,7 @@ static void take_claim(struct asking *k, const struct neighbor_claim *claim,
 static void read_packet(struct asking *k, enum ask_socket which, struct nl *nl)
 {
 	uint8_t bytes[NEIGHBOR_PACKET_MAX];
-	struct sockaddr_ll from = {0};
+	struct sockaddr_ll from = {};
 	socklen_t size = sizeof(from);
 	const ssize_t n = recvfrom(
 		k->sockets[which].fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&from, &size);
@@ -254,7 +254,7 @@ static int ask(const void *ctx, void *result, struct err *err)
 {
 	struct asking *k = asking_of(ctx);
 	const struct netns_ask *r = k->request;
-	cleanup_nl struct nl nl = {0};
+	cleanup_nl struct nl nl = {};
 
 	k->found = result;
 	k->found->n_sent.set = true;

@@ -17,8 +17,8 @@ static bool is_of_another_program(const void *ctx UNUSED, const struct link_info
 
 int link_count(const void *ctx UNUSED, void *result, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_list struct link_list links = {};
+	cleanup_nl struct nl nl = {};
 
 	if (nl_init(&nl, -1, err) < 0 ||
 		nl_link_find_all(&nl, is_of_another_program, NULL, &links, err) < 0)

@@ -67,7 +67,7 @@ static int read_next_hops(struct looking *l, struct err *err)
 /* Cilium changes the MTU of eth0's routes in running pods, but only in the main table. */
 static bool has_old_copy(struct looking *l)
 {
-	cleanup_route_list struct route_list copies = {0};
+	cleanup_route_list struct route_list copies = {};
 	struct err ignored; /* the pod may have no such table */
 
 	for (int v6 = 0; v6 <= 1; v6++)

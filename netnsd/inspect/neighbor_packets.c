@@ -15,7 +15,7 @@ struct discovery {
 	struct nd_opt_hdr option;
 	uint8_t mac[ETH_ALEN];
 };
-_Static_assert(sizeof(struct discovery) == NEIGHBOR_PACKET_MAX, "it has no padding");
+static_assert(sizeof(struct discovery) == NEIGHBOR_PACKET_MAX, "it has no padding");
 
 static void build_arp(const struct neighbor_request *r, struct neighbor_packet *to)
 {
@@ -79,7 +79,7 @@ static void build_discovery(const struct neighbor_request *r, struct neighbor_pa
 
 struct neighbor_packet neighbor_packet_build(const struct neighbor_request *request)
 {
-	struct neighbor_packet packet = {0};
+	struct neighbor_packet packet = {};
 
 	(ip_prefix_is_v6(&request->target) ? build_discovery : build_arp)(request, &packet);
 	if (request->target_mac)
@@ -105,7 +105,7 @@ static bool parse_arp(const uint8_t *bytes, size_t size, struct neighbor_claim *
 
 static bool parse_advertisement(const uint8_t *bytes, size_t size, struct neighbor_claim *ret)
 {
-	struct discovery d = {0};
+	struct discovery d = {};
 
 	if (size < offsetof(struct discovery, option))
 		return false;

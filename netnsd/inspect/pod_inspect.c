@@ -27,7 +27,7 @@ static int review_transaction(void *ctx, struct buf *messages, struct err *err)
 {
 	struct review *review = ctx;
 	cleanup_ruleset struct ruleset wanted = {.messages = *messages};
-	struct netns_findings here = {0};
+	struct netns_findings here = {};
 	size_t n;
 
 	*messages = (struct buf)BUF_INIT;
@@ -147,7 +147,7 @@ static struct outcome trace_protocol(
 {
 	struct example_packet packets[MAX_EXAMPLE_PACKETS];
 	const size_t n = example_packets(r, protocol, packets);
-	struct outcome worst = {0};
+	struct outcome worst = {};
 
 	memset(tracer->may_be_filled, 0, tracer->ruleset->sets.n * sizeof(bool));
 	for (size_t i = 0; i < n && worst.result.fate != FATE_DROPPED; i++) {
@@ -225,7 +225,7 @@ static int inspect_nftables(
 	const struct netns_inspect *r, struct netns_findings *to, struct err *err)
 {
 	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, err);
-	cleanup_ruleset struct ruleset present = {0};
+	cleanup_ruleset struct ruleset present = {};
 	cleanup_free bool *filled = NULL;
 	struct outcome outcome;
 

@@ -93,7 +93,7 @@ static struct trace_result run_base_chain(struct trace *t, const struct chain *c
 {
 	unsigned outcomes;
 
-	t->drop = t->doubt = (struct trace_result){0};
+	t->drop = t->doubt = (struct trace_result){};
 	outcomes = run_chain(t, chain, 0);
 	if (outcomes & RETURNS && chain->drops_by_default)
 		t->drop = (struct trace_result){FATE_DROPPED, .chain = chain};

@@ -101,7 +101,7 @@ enum truth iptables_match(
 {
 	const char *name = attr_text(attr_in(data, NFTA_MATCH_NAME));
 	const uint32_t revision = attr_number(data, NFTA_MATCH_REV);
-	union match_info info = {0};
+	union match_info info = {};
 
 	(void)nla_memcpy(&info, attr_in(data, NFTA_MATCH_INFO), sizeof(info));
 	if (str_equal(name, "comment") || str_equal(name, "limit"))

@@ -300,7 +300,7 @@ static enum truth load_link(struct machine *m, const struct nlattr *data, uint32
 	const bool is_incoming =
 		key == NFT_META_IIF || key == NFT_META_IIFNAME || key == NFT_META_IIFTYPE;
 	const bool has_link = is_incoming == m->packet->is_inbound;
-	char name[IFNAMSIZ] = {0};
+	char name[IFNAMSIZ] = {};
 
 	if (has_link && (m->c->is_link_unknown ||
 				(!m->packet->is_ethernet &&

@@ -169,7 +169,7 @@ static int read_answer(int fd, const struct rec_desc *desc, void *result, struct
 	cleanup_free char *answer = xcalloc(1, MAX_ANSWER + 1);
 	const ssize_t n = recv(fd, answer, MAX_ANSWER, MSG_DONTWAIT);
 	char *body = answer + sizeof(struct outcome);
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct outcome outcome;
 	size_t size;
 

@@ -37,7 +37,7 @@
 struct number_request {
 	struct nlmsghdr head;
 	struct rtgenmsg body;
-	_Alignas(NLA_ALIGNTO) struct nlattr fd_head;
+	alignas(NLA_ALIGNTO) struct nlattr fd_head;
 	int fd;
 	struct nlattr id_head;
 	int id;
@@ -121,7 +121,7 @@ int inside_create(int own_netns, struct err *err)
 int inside_return_rdma(const void *ctx, void *result UNUSED, struct err *err)
 {
 	const struct rdma_return *job = ctx;
-	cleanup_nl struct nl nl = {0};
+	cleanup_nl struct nl nl = {};
 	struct rdma_device device;
 	bool is_exclusive;
 	int rc;

@@ -27,7 +27,7 @@ static int exchange(int fd, struct nl_msg *request, size_t max, struct buf *to)
 
 	nlmsg_free(request);
 	while (rc > 0) {
-		struct sockaddr_nl from = {0};
+		struct sockaddr_nl from = {};
 		socklen_t size = sizeof(from);
 		struct nlmsghdr *m;
 		int left;
@@ -91,7 +91,7 @@ static int dump_alone(struct nl_msg *request, size_t max, struct buf *to)
 bool query_set_names(uint16_t family, const char *table, struct strlist *to)
 {
 	struct nl_msg *request = nft_request(NFT_MSG_GETSET, NLM_F_DUMP, (uint8_t)family);
-	cleanup_ruleset struct ruleset found = {0};
+	cleanup_ruleset struct ruleset found = {};
 	struct err err;
 
 	nl_put_text(request, NFTA_SET_TABLE, table, NFT_NAME_MAXLEN);
@@ -108,7 +108,7 @@ bool query_table_is_flushed(uint16_t family, const char *table, bool only_hooks)
 {
 	static const int types[] = {NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETRULE};
 	const struct object_name id = {(uint8_t)family, table, table};
-	cleanup_ruleset struct ruleset found = {0};
+	cleanup_ruleset struct ruleset found = {};
 	const struct ruleset_table *own;
 	bool has_chain = false;
 	struct err err;

@@ -177,5 +177,5 @@ void ruleset_fini(struct ruleset *r)
 	free(r->chains.v);
 	free(r->sets.v);
 	buf_fini(&r->messages);
-	*r = (struct ruleset){0};
+	*r = (struct ruleset){};
 }

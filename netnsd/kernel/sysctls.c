@@ -177,7 +177,7 @@ static int apply_setting(
 
 int sysctls_write(const void *ctx, void *result UNUSED, struct err *err)
 {
-	const struct sysctl_setting forwarding = {{SYSCTL_IPV6, true}, "forwarding", "0", {0}};
+	const struct sysctl_setting forwarding = {{SYSCTL_IPV6, true}, "forwarding", "0", {}};
 	const struct sysctl_job *job = ctx;
 
 	if (job->sysctls->stops_ipv6_forwarding.v &&

@@ -199,14 +199,14 @@ static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
 
 static int find_links(const struct answer_rules *r, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_list struct link_list links = {};
+	cleanup_nl struct nl nl = {};
 
 	if (nl_init(&nl, -1, err) < 0 ||
 		nl_link_find_all(&nl, is_claimed, NULL, &links, err) < 0)
 		return -1;
 	LIST_FOR_EACH (const struct link_info, link, &links) {
-		cleanup_address_list struct address_list present = {0};
+		cleanup_address_list struct address_list present = {};
 
 		if (nl_address_list_all(&nl, link->ifindex, &present, err) < 0)
 			return -1;

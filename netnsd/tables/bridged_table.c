@@ -27,7 +27,7 @@ static const struct {
 int bridged_table_set(
 	const char *link, struct rec_int ifindex, const char *guest_mac, struct err *err)
 {
-	uint8_t mac[LINK_MAC_SIZE / 3] = {0};
+	uint8_t mac[LINK_MAC_SIZE / 3] = {};
 	const uint32_t index = (uint32_t)ifindex.v;
 	struct nft nft;
 

@@ -29,9 +29,9 @@ struct eth0 {
  * address first in IPv4, and last in IPv6. Without Kubernetes, a claimed link can have the name. */
 static int read_eth0(const struct udp_answers *wanted, struct eth0 *ret, struct err *err)
 {
-	cleanup_address_list struct address_list present = {0};
-	cleanup_link_info struct link_info link = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_address_list struct address_list present = {};
+	cleanup_link_info struct link_info link = {};
+	cleanup_nl struct nl nl = {};
 
 	if (nl_init(&nl, -1, err) < 0)
 		return -1;
@@ -95,7 +95,7 @@ static void close_eth0(struct nft *nft, const struct strlist *links, const struc
 int fence_table_set(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct udp_answers *wanted = request;
-	struct eth0 eth0 = {0};
+	struct eth0 eth0 = {};
 	struct nft nft;
 
 	if (read_eth0(wanted, &eth0, err) < 0 ||

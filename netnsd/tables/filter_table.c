@@ -68,7 +68,7 @@ static const struct packet_rules *rules_of(
 /* An exception applies to its own block only. */
 static void add_block(const struct ip_block *block, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set own = {0}, except = {0};
+	cleanup_ip_set struct ip_set own = {}, except = {};
 	struct ip_span span;
 
 	for (size_t i = 0; i < block->except.n; i++)
@@ -284,7 +284,7 @@ static void add_own_addresses(
 	struct nft *nft, const struct direction *d, const struct strlist *addresses)
 {
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
-		cleanup_ip_set struct ip_set own = {0};
+		cleanup_ip_set struct ip_set own = {};
 		struct ip ip;
 
 		for (size_t i = 0; i < addresses->n; i++)

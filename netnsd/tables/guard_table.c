@@ -125,7 +125,7 @@ static bool is_generated(const struct link_info *link, const struct address_list
 static int read_own(struct nl *nl, const struct netns_guard *r, const struct link_info *link,
 	const struct link_list *links, struct own *ret, struct err *err)
 {
-	cleanup_address_list struct address_list present = {0};
+	cleanup_address_list struct address_list present = {};
 	struct ip_prefix ip;
 
 	LIST_FOR_EACH (const struct link_info, each, links)
@@ -435,7 +435,7 @@ static void add_sources(struct guard *g, struct own *own, const struct strlist *
 
 static void add_only_mac(struct guard *g, const char *mac, const struct strlist *links)
 {
-	uint8_t bytes[LINK_MAC_SIZE / 3] = {0};
+	uint8_t bytes[LINK_MAC_SIZE / 3] = {};
 	const char *chain = "sources";
 
 	(void)nl_parse_mac(mac, bytes);
@@ -497,11 +497,11 @@ static bool is_link_or_member(const void *ctx, const struct link_info *link)
 
 static int add_chains(struct guard *g, const struct netns_guard *r, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
-	cleanup_link_list struct link_list links = {0};
-	cleanup_strlist struct strlist names = {0};
-	cleanup_nl struct nl nl = {0};
-	struct own own = {0};
+	cleanup_link_info struct link_info link = {};
+	cleanup_link_list struct link_list links = {};
+	cleanup_strlist struct strlist names = {};
+	cleanup_nl struct nl nl = {};
+	struct own own = {};
 
 	if (nl_init(&nl, -1, err) < 0 || nl_link_get(&nl, r->if_name, &link, err) < 0 ||
 		nl_link_find_all(&nl, is_link_or_member, &link, &links, err) < 0 ||
@@ -524,7 +524,7 @@ static int add_chains(struct guard *g, const struct netns_guard *r, struct err *
 int guard_table_set(const void *request, void *result UNUSED, struct err *err)
 {
 	const struct netns_guard *r = request;
-	struct guard g = {0};
+	struct guard g = {};
 
 	if (bridged_table_set(r->if_name, r->unbridged, r->guest_mac, err) < 0 ||
 		nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)

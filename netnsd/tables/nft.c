@@ -71,7 +71,7 @@ static int refuse(int sys, struct err *err)
 static int exchange(struct nft *nft, struct nlmsghdr *answer)
 {
 	const int size = (int)nft->batch.len, on = 1;
-	struct sockaddr_nl from = {0};
+	struct sockaddr_nl from = {};
 	socklen_t from_size = sizeof(from);
 	ssize_t n;
 
@@ -390,7 +390,7 @@ struct nft_set nft_add_flow_set(
 {
 	const uint32_t address = is_v6 ? NFT_KEY_IPV6 : NFT_KEY_IPV4;
 	size_t size = address_size(is_v6);
-	struct nft_set added = {0};
+	struct nft_set added = {};
 	uint32_t type = address;
 	struct nftnl_set *set;
 
@@ -411,7 +411,7 @@ static struct nft_set put_set(struct nft *nft, enum nft_key type, size_t key_siz
 	const struct buf *keys, uint32_t flags)
 {
 	const size_t n = keys->len / key_size;
-	struct nft_set added = {0};
+	struct nft_set added = {};
 	struct nftnl_set *set = set_begin(nft, type, key_size, flags, &added);
 
 	if (!flags) /* with a size the kernel chooses a table that need not grow */
@@ -659,7 +659,7 @@ void nft_match_meta(
 void nft_match_link(
 	struct nft *nft, enum nft_meta_keys key, enum nft_cmp_ops op, const char *link)
 {
-	char name[IFNAMSIZ] = {0};
+	char name[IFNAMSIZ] = {};
 
 	(void)snprintf(name, sizeof(name), "%s", link);
 	nft_load_meta(nft, key);

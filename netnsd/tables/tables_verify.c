@@ -27,8 +27,8 @@ static int refuse_earlier_form(const struct nft *nft, struct err *err)
 
 static bool has_link(const char *if_name)
 {
-	cleanup_link_info struct link_info link = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_info struct link_info link = {};
+	cleanup_nl struct nl nl = {};
 	struct err ignored;
 
 	return nl_init(&nl, -1, &ignored) == 0 &&

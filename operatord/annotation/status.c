@@ -66,7 +66,7 @@ static void read_networks(struct status_pod *pod, const json_t *metadata)
 	const json_t *annotations = json_object_get(metadata, "annotations");
 	const char *key =
 		json_object_get(annotations, MULTUS_TAKEN) ? MULTUS_TAKEN : MULTUS_NETWORKS;
-	struct selections selections = {0};
+	struct selections selections = {};
 	struct err err = ERR_INIT;
 
 	if (selections_parse(text_at(annotations, key), text_at(metadata, "namespace"),
@@ -117,7 +117,7 @@ bool status_pod_init(struct status_pod *ret, const json_t *object, const char *d
 	const json_t *status = member_of(metadata, "annotations", NETWORK_STATUS);
 	const char *claim = text_at(member_of(object, "status", "extendedResourceClaimStatus"),
 		"resourceClaimName");
-	struct status_pod pod = {0};
+	struct status_pod pod = {};
 
 	if (!*claim || !pod_has_multus_limit(object, driver))
 		return false;
@@ -223,7 +223,7 @@ static void add_status_device(struct status_claim *claim, const json_t *entry)
 bool status_claim_init(struct status_claim *ret, const json_t *object, const char *driver)
 {
 	const json_t *users = member_of(object, "status", "reservedFor");
-	struct status_claim claim = {0};
+	struct status_claim claim = {};
 
 	if (!json_object_get(member_of(object, "metadata", "annotations"), EXTENDED_CLAIM) ||
 		json_array_size(users) != 1)

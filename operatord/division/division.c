@@ -43,8 +43,8 @@ static int compare_spans(const void *a, const void *b)
 /* Sorts a set whose spans were appended. Returns the addresses that were in several of them. */
 static struct ip_set sort_and_find_overlaps(struct ip_set *spans)
 {
-	struct ip_set overlaps = {0};
-	struct ip reach = {0};
+	struct ip_set overlaps = {};
+	struct ip reach = {};
 
 	if (spans->n > 1)
 		qsort(spans->v, spans->n, sizeof(*spans->v), compare_spans);
@@ -77,7 +77,7 @@ static void append_in_scope(
 	const struct division *d, struct ip_set *to, const struct ip_set *addresses)
 {
 	cleanup_ip_set struct ip_set common =
-		d->is_whole ? (struct ip_set){0} : ip_set_common(addresses, &d->scope);
+		d->is_whole ? (struct ip_set){} : ip_set_common(addresses, &d->scope);
 
 	ip_set_append_all(to, d->is_whole ? addresses : &common);
 }
@@ -105,7 +105,7 @@ static bool has_unknown_ranges(const struct row *row)
  * the other node loses them. Ranges that several NodeConfigs have, as Cilium's operator makes them, are nobody's. */
 static void adopt_ranges(struct division *d)
 {
-	cleanup_ip_set struct ip_set all = {0}, contested = {0};
+	cleanup_ip_set struct ip_set all = {}, contested = {};
 
 	FOR_EACH_NODE (row, d->w)
 		d->w->divided.has_adopted |= has_unknown_ranges(row);
@@ -143,7 +143,7 @@ static void retire_unwanted(struct row *row)
  * drained: once it is deleted, it can confirm nothing. A node that only stops answering keeps its part. */
 static void retire_if_stopping(struct row *row)
 {
-	cleanup_ip_set struct ip_set part = {0};
+	cleanup_ip_set struct ip_set part = {};
 
 	if (!(row->is_stopping || is_emptying(row)) || !row->owner ||
 		!row->status.reports_wants)
@@ -160,7 +160,7 @@ static void retire_if_stopping(struct row *row)
  * space is its own in the new one, too, until it runs the new spec and reports. */
 static void retire_in_new_space(struct row *row)
 {
-	cleanup_ip_set struct ip_set held = {0};
+	cleanup_ip_set struct ip_set held = {};
 	json_auto_t *pools = NULL;
 
 	if (!row->owner || !row->address_pools ||
@@ -172,8 +172,7 @@ static void retire_in_new_space(struct row *row)
 	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
 		row->owner->spec.n_supplies) {
 		const json_t *pool = json_find_by(pools, "name", supply->pool);
-		cleanup_ip_set struct ip_set ranges = {0}, old = {0}, moved = {0},
-					     unknown = {0};
+		cleanup_ip_set struct ip_set ranges = {}, old = {}, moved = {}, unknown = {};
 
 		if (!pool || address_space_of_pool(pool) == supply->space)
 			continue;
@@ -189,7 +188,7 @@ static void retire_in_new_space(struct row *row)
  * space of a pod of Multus is unknown. */
 static void collect_reserved(struct world *w)
 {
-	cleanup_ip_set struct ip_set hosts = {0};
+	cleanup_ip_set struct ip_set hosts = {};
 
 	ip_set_append_all(&hosts, services_addresses(&w->services));
 	multus_pods_add_addresses(&w->multus_pods, &hosts);
@@ -247,7 +246,7 @@ static void retire_strays(const struct division *d, struct row *row)
 static void release(struct division *d, struct row *row)
 {
 	const struct holding *h = &row->holding;
-	cleanup_ip_set struct ip_set unused = {0};
+	cleanup_ip_set struct ip_set unused = {};
 
 	if (row->is_off && !row->exists && !row->write.call && row->write.expected == 0) {
 		holding_fini(&row->draft);
@@ -268,7 +267,7 @@ static void release(struct division *d, struct row *row)
 /* An address that a pod of another node may have leaves a node's part. */
 static void retire_contested(struct division *d)
 {
-	cleanup_ip_set struct ip_set retired = {0};
+	cleanup_ip_set struct ip_set retired = {};
 
 	FOR_EACH_NODE (row, d->w)
 		append_in_scope(d, &retired, &row->draft.retired);
@@ -286,14 +285,14 @@ static void retire_contested(struct division *d)
 
 static void count_addresses(const struct division *d)
 {
-	cleanup_ip_set struct ip_set retired = {0};
+	cleanup_ip_set struct ip_set retired = {};
 
 	FOR_EACH_NODE (row, d->w)
 		append_in_scope(d, &retired, &row->draft.retired);
 	ip_set_sort(&retired);
 	for (struct config *c = d->w->configs; c; c = c->hh.next)
 		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			cleanup_ip_set struct ip_set unclaimed = {0};
+			cleanup_ip_set struct ip_set unclaimed = {};
 
 			if (!supply->is_due)
 				continue;
@@ -442,13 +441,13 @@ bool division_is_current(struct world *w, int64_t now_s)
 int64_t division_decide(struct world *w, int64_t hold_s, int64_t now_s)
 {
 	struct division d = {.w = w, .hold_s = hold_s, .now_s = now_s};
-	cleanup_ip_set struct ip_set scarce_before = {0};
+	cleanup_ip_set struct ip_set scarce_before = {};
 
 	if (division_is_current(w, now_s))
 		return w->divided.next_s;
 	w->n_changes++;
 	scarce_before = w->divided.scarce;
-	w->divided.scarce = (struct ip_set){0};
+	w->divided.scarce = (struct ip_set){};
 	d.is_whole = needs_whole_division(w);
 	if (d.is_whole)
 		forget_last_division(w);

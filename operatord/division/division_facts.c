@@ -72,7 +72,7 @@ struct division_facts division_facts_of(const struct world *w, const struct row 
 	const struct ip_set *scarce = &w->divided.scarce;
 	const struct node_status *s = &row->status;
 	const struct holding *h = &row->holding;
-	struct facts standing = {0}, f = {0};
+	struct facts standing = {}, f = {};
 
 	ADD_NUMBERS(&standing, row->is_node, row->is_down, row->is_stopping, row->is_off,
 		row->is_kept, is_emptying(row));

@@ -14,7 +14,7 @@ struct free_spans free_spans_of(struct ip_set set)
 void free_spans_fini(struct free_spans *f)
 {
 	ip_set_fini(&f->owner);
-	*f = (struct free_spans){0};
+	*f = (struct free_spans){};
 }
 
 bool free_spans_is_empty(const struct free_spans *f)
@@ -86,7 +86,7 @@ static struct ip_span cut(struct free_spans *f, uint64_t n)
 
 struct ip_set free_spans_take(struct free_spans *f, uint64_t n, size_t max_spans)
 {
-	struct ip_set taken = {0};
+	struct ip_set taken = {};
 
 	/* Half of the spans are left for the part to grow. */
 	if (!f->is_heap && max_spans > 0 && !lowest_suffice(f, n, (max_spans + 1) / 2))

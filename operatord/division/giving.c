@@ -78,7 +78,7 @@ static void give_back(const struct giving *g, struct row *row, uint64_t n)
 {
 	cleanup_ip_set struct ip_set own =
 		ip_set_common(&row->draft.retired, &g->supply->ranges);
-	cleanup_ip_set struct ip_set back = {0};
+	cleanup_ip_set struct ip_set back = {};
 	const bool is_needed =
 		g->supply->per_node ||
 		(own.n > 0 && stock_of(row, g->supply).n_unused < pods_waiting(row, g->supply));
@@ -292,8 +292,8 @@ static void spare_half(struct row *row, const struct supply *supply)
 /* Takes the last unused address of n nodes: adjacent ones where possible, because a part has few spans. */
 static void spare_last(const struct giving *g, uint64_t n)
 {
-	cleanup_ip_set struct ip_set chosen = {0};
-	struct ip_set all = {0};
+	cleanup_ip_set struct ip_set chosen = {};
+	struct ip_set all = {};
 	struct free_spans spans;
 
 	FOR_EACH_NODE (row, g->d->w) {

@@ -37,7 +37,7 @@ static bool mark_supplies(
 
 	ARRAY_FOR_EACH (struct supply, supply, spec->supplies, spec->n_supplies) {
 		const struct supply *other = other_family(spec, supply);
-		cleanup_ip_set struct ip_set lacking = {0};
+		cleanup_ip_set struct ip_set lacking = {};
 
 		if (!supply->is_due && !(other && other->is_due) &&
 			ip_set_count_common(scope, &supply->ranges) == 0)
@@ -54,7 +54,7 @@ void scope_close(struct ip_set *scope, const struct world *w)
 {
 	ip_set_sort(scope);
 	for (bool has_grown = true; has_grown;) {
-		cleanup_ip_set struct ip_set more = {0};
+		cleanup_ip_set struct ip_set more = {};
 
 		has_grown = false;
 		for (struct config *c = w->configs; c; c = c->hh.next)

@@ -110,7 +110,7 @@ bool draws_from(const struct row *row, const struct supply *supply)
  * keeps the number of spans that it has. */
 size_t max_spans(const struct row *row, const struct supply *supply)
 {
-	cleanup_ip_set struct ip_set held = {0};
+	cleanup_ip_set struct ip_set held = {};
 
 	if (row->status.reports_in_use)
 		return MAX_SPANS_IF_NEEDED;

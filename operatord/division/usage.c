@@ -40,7 +40,7 @@ static void count_use(struct usage *u, const struct row *row, const struct ip_se
 
 struct usage usage_of(const struct world *w, const struct ip_set *ranges)
 {
-	cleanup_ip_set struct ip_set used = {0}, of_hosts = {0}, held = {0}, rest = {0};
+	cleanup_ip_set struct ip_set used = {}, of_hosts = {}, held = {}, rest = {};
 	struct usage u = {.total = ip_set_count(ranges)};
 
 	for (const struct row *row = w->rows; row; row = row->hh.next) {

@@ -240,7 +240,7 @@ static void on_step(uv_timer_t *timer)
 /* The pod's name for people, and a number, since a host may run several. */
 static char *new_identity(void)
 {
-	struct utsname host = {0};
+	struct utsname host = {};
 	uint64_t number = 0;
 
 	(void)uname(&host);
@@ -296,5 +296,5 @@ void election_fini(struct election *e)
 	free(e->name);
 	free(e->identity);
 	json_decref(e->lease);
-	*e = (struct election){0};
+	*e = (struct election){};
 }

@@ -13,7 +13,6 @@
  * over, by a clock that runs on while the machine sleeps.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

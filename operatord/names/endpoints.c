@@ -113,7 +113,7 @@ static void add_choice(struct strlist *to, const char *name)
 /* The values of the annotation that fit this pod. The caller frees the text. */
 static char *describe_choices(const struct search *s, const struct names_pod *pod)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	LIST_FOR_EACH (const struct pod_claim, entry, &pod->claims) {
 		const struct names_claim *claim = claim_of(s, pod, entry);
@@ -155,7 +155,7 @@ void endpoints_init(struct endpoints *ret, const struct names_service *service,
 {
 	struct search s = {.service = service, .claims = claims};
 
-	*ret = (struct endpoints){0};
+	*ret = (struct endpoints){};
 	if (!service || !service->is_valid)
 		return;
 	for (const struct names_pod *pod = pods; pod; pod = pod->hh.next)
@@ -169,7 +169,7 @@ void endpoints_fini(struct endpoints *endpoints)
 {
 	free(endpoints->v);
 	free(endpoints->note);
-	*endpoints = (struct endpoints){0};
+	*endpoints = (struct endpoints){};
 }
 
 /* --- encoding ----------------------------------------------------------------------------- */

@@ -191,7 +191,7 @@ static void add_device(struct names_claim *claim, const json_t *device)
 	const size_t n_before = claim->addresses.n;
 
 	JSON_FOR_EACH (text, json_object_get(json_object_get(device, "networkData"), "ips")) {
-		struct ip_prefix ip = {0};
+		struct ip_prefix ip = {};
 
 		if (ip_prefix_parse(json_string_value(text), &ip) && is_endpoint_address(&ip))
 			LIST_ADD(&claim->addresses,

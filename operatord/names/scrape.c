@@ -23,7 +23,7 @@ static void put_services(struct buf *out, const struct names_writer *w)
 		{"state"}, "Services with annotations of the driver."};
 	const struct names_namespace *ns =
 		election_holds(w->election) ? w->world->namespaces : NULL;
-	struct totals totals = {0};
+	struct totals totals = {};
 
 	for (; ns; ns = ns->hh.next)
 		for (const struct names_entry *entry = ns->entries; entry;

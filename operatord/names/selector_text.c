@@ -108,7 +108,7 @@ static int read_requirements(const char *at, struct selector *to, struct err *er
 
 int selector_parse(const char *text, struct selector *ret, struct err *err)
 {
-	*ret = (struct selector){0};
+	*ret = (struct selector){};
 	if (strlen(text) > SELECTOR_TEXT_MAX)
 		return err_set(err, ERR_INVALID, "is longer than %d bytes", SELECTOR_TEXT_MAX);
 	if (read_requirements(text, ret, err) == 0)

@@ -132,7 +132,7 @@ struct names_service *names_service_new(const json_t *object, const char *driver
 {
 	const json_t *metadata = json_object_get(object, "metadata");
 	const json_t *spec = json_object_get(object, "spec");
-	struct annotations a = {0};
+	struct annotations a = {};
 	struct err err = ERR_INIT;
 	struct names_service *s;
 

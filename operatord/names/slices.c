@@ -228,7 +228,7 @@ static struct draft *draft_for(struct planning *p, const struct wanted *w)
 void names_plan_init(struct names_plan *ret, const struct names_service *service,
 	const struct endpoints *endpoints, const struct names_slice *slices)
 {
-	struct planning p = {0};
+	struct planning p = {};
 
 	list_wanted(&p, service, endpoints);
 	*ret = (struct names_plan){.wanted = p.metadata};
@@ -258,5 +258,5 @@ void names_plan_fini(struct names_plan *plan)
 	LIST_FOR_EACH (struct names_step, step, plan)
 		free(step->members);
 	free(plan->v);
-	*plan = (struct names_plan){0};
+	*plan = (struct names_plan){};
 }

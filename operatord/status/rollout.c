@@ -372,7 +372,7 @@ uint64_t rollout_decide(struct world *w, const struct rollout_limits *limits, ui
 	struct pass p = {.world = w, .limits = limits, .now = now, .next = UINT64_MAX};
 
 	for (struct config *c = w->configs; c; c = c->hh.next) {
-		c->tally = (struct tally){0};
+		c->tally = (struct tally){};
 		c->obstacle = c->cut_off = c->unstorable = c->awaited = c->degraded = NULL;
 	}
 	for (struct row *row = w->rows; row; row = row->hh.next)

@@ -67,7 +67,7 @@ static char *awaited_text(const struct row *row)
 
 static void describe_protections(const struct config *c, struct buf *to)
 {
-	struct protections all = {0};
+	struct protections all = {};
 	const struct {
 		const struct strlist *names;
 		const char *text;

@@ -6,7 +6,7 @@
 
 static const char too_many[] =
 	"nodesViaEth0: the addresses of nodes and Services need more than 256 routes, so pods reach some nodes through the network's interface: list the nodes' address blocks in clusterSubnets instead";
-_Static_assert(MAX_SERVICE_SPANS == 256, "the message names the limit");
+static_assert(MAX_SERVICE_SPANS == 256, "the message names the limit");
 
 JSON_MASK(slice_metadata_mask, {"name", NULL}, {"resourceVersion", NULL});
 JSON_MASK(slice_mask, {"metadata", &slice_metadata_mask}, {"endpoints", NULL});
@@ -67,7 +67,7 @@ static bool append_subnets(struct ip_set *to, const struct ip_set *addresses, si
 /* If not all addresses fit, those of the API server come before those of other nodes. */
 static bool add_hosts(const struct cluster_hosts *h, size_t room, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 
 	ip_set_add(&all, &h->of_api_server);
 	ip_set_add(&all, &h->of_nodes);
@@ -82,7 +82,7 @@ static bool add_hosts(const struct cluster_hosts *h, size_t room, struct ip_set 
 /* Returns its hash. */
 static uint64_t set_annotation(char **annotation, struct ip_set *addresses)
 {
-	cleanup_strlist struct strlist spans = {0};
+	cleanup_strlist struct strlist spans = {};
 
 	ip_set_sort(addresses);
 	ip_set_format(addresses, &spans);
@@ -93,7 +93,7 @@ static uint64_t set_annotation(char **annotation, struct ip_set *addresses)
 
 void cluster_hosts_annotate(struct cluster_hosts *h, const struct ip_set *of_services)
 {
-	cleanup_ip_set struct ip_set passed = {0};
+	cleanup_ip_set struct ip_set passed = {};
 	const bool fits = add_hosts(h, MAX_SERVICE_SPANS - of_services->n, &passed);
 	const char *problem = fits ? NULL : too_many;
 

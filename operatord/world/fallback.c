@@ -218,7 +218,7 @@ static void update_good_spec(struct config *c, const char *text)
 	if (!json_is_object(spec))
 		return;
 	node_spec_init(&c->good, spec);
-	node_spec_set_fixed(&c->good, &(struct ip_set){0});
+	node_spec_set_fixed(&c->good, &(struct ip_set){});
 }
 
 void fallbacks_update(struct world *w)

@@ -5,7 +5,7 @@ void holding_fini(struct holding *h)
 {
 	ip_set_fini(&h->part);
 	ip_set_fini(&h->retired);
-	*h = (struct holding){0};
+	*h = (struct holding){};
 }
 
 void holding_copy(struct holding *to, const struct holding *from)

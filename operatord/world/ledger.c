@@ -30,7 +30,7 @@ static int check_tree(const json_t *tree, struct err *err)
 	if (version < VERSION_OF_HEAD_ALONE || !json_is_object(nodes))
 		return err_set(err, ERR_INVALID, "it lacks version or nodes");
 	JSON_FOR_EACH_MEMBER (name, object, nodes) {
-		struct holding holding = {0};
+		struct holding holding = {};
 
 		if (check_dns_subdomain(name, err) < 0)
 			return err_wrap(err, "nodes");
@@ -75,7 +75,7 @@ int ledger_decode(const char *text,
 		decode_stamps(json_object_get(tree, "pages"), ret_stamps, err) < 0)
 		return -1;
 	JSON_FOR_EACH_MEMBER (name, object, json_object_get(tree, "nodes")) {
-		struct holding holding = {0};
+		struct holding holding = {};
 
 		(void)holding_decode(object, &holding, err);
 		each(ctx, name, &holding);

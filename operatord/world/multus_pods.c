@@ -51,7 +51,7 @@ static bool is_left(const json_t *pod)
 		     *annotations = json_object_get(metadata, "annotations");
 	const char *key =
 		json_object_get(annotations, MULTUS_TAKEN) ? MULTUS_TAKEN : MULTUS_NETWORKS;
-	struct selections entries = {0};
+	struct selections entries = {};
 	struct err invalid;
 	bool names_network;
 
@@ -127,7 +127,7 @@ void multus_pods_add_addresses(struct multus_pods *p, struct ip_set *to)
 
 json_t *multus_pods_report_left(const struct multus_pods *p)
 {
-	cleanup_strlist struct strlist all = {0};
+	cleanup_strlist struct strlist all = {};
 	json_t *names;
 
 	JSON_FOR_EACH_MEMBER (uid, name, p->left)

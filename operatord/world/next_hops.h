@@ -7,7 +7,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Returns an object that has a hash of these settings for each network and pool, by name. The caller owns it.
  * spec is that of one node, and unchecked. The hashes are valid in this process only. */

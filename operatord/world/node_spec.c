@@ -53,7 +53,7 @@ static void add_supplies(
 {
 	const json_int_t per_node =
 		json_integer_value(json_object_get(pool, "addressesPerNode"));
-	cleanup_ip_set struct ip_set ranges = {0}, fixed = {0};
+	cleanup_ip_set struct ip_set ranges = {}, fixed = {};
 
 	if (!*text_at(pool, "name") || !address_ranges_of_pool(pool, &ranges))
 		return;
@@ -142,7 +142,7 @@ void node_spec_fini(struct node_spec *s)
 	json_decref(s->tree);
 	free(s->text);
 	free(s->invalid);
-	*s = (struct node_spec){0};
+	*s = (struct node_spec){};
 }
 
 void node_spec_set_fixed(struct node_spec *s, const struct ip_set *fixed)
@@ -342,11 +342,11 @@ static json_t *render_pool(
 	const struct variant *v, const json_t *pool, const struct ip_set *part)
 {
 	const json_t *name = json_object_get(pool, "name");
-	cleanup_ip_set struct ip_set own = {0};
+	cleanup_ip_set struct ip_set own = {};
 	bool is_divided = false;
 
 	ARRAY_FOR_EACH (const struct supply, supply, v->spec->supplies, v->spec->n_supplies) {
-		cleanup_ip_set struct ip_set of_family = {0};
+		cleanup_ip_set struct ip_set of_family = {};
 
 		/* Compare pointers: several pools may have one name, and all trees share its text. */
 		if (supply->pool != json_string_value(name))

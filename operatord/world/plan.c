@@ -126,10 +126,10 @@ static void add_hit(struct index *index, uint64_t hash, size_t node, struct hits
 static void index_init(struct index *index, const struct plan_node *nodes, size_t n_nodes,
 	const struct plan_config *configs, size_t n_configs)
 {
-	struct hits hits = {0};
+	struct hits hits = {};
 	size_t total = 0;
 
-	*index = (struct index){0};
+	*index = (struct index){};
 	for (size_t c = 0; c < n_configs; c++)
 		add_terms(index, configs[c].selector);
 	sort_terms(index);

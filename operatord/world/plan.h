@@ -9,7 +9,6 @@
  * nobody else selects, and stands in nobody's way.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/kube/objects/selector.h"

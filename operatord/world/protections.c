@@ -206,7 +206,7 @@ json_t *protections_keep(const json_t *older, const json_t *newer, spec_is_valid
 {
 	struct merge m = {.newer = newer, .ctx = ctx, .outcome = ret};
 
-	*ret = (struct protections){0};
+	*ret = (struct protections){};
 	keep_all_protections(&m, older);
 	if (ret->kept.n == 0 || is_valid(ctx, m.spec))
 		return m.spec;
@@ -221,5 +221,5 @@ void protections_fini(struct protections *p)
 {
 	strlist_fini(&p->kept);
 	strlist_fini(&p->unkept);
-	*p = (struct protections){0};
+	*p = (struct protections){};
 }

@@ -216,7 +216,7 @@ json_t *read_cut_off(const json_t *object)
 static void read_in_use(struct node_status *s, const json_t *status)
 {
 	const json_t *list = json_object_get(status, STATUS_IN_USE);
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 
 	s->is_in_use_current = false;
 	if (!list || !spans_decode(list, &all))
@@ -230,7 +230,7 @@ static void read_in_use(struct node_status *s, const json_t *status)
 
 static void read_other_hosts(struct node_status *s, const json_t *list)
 {
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 
 	ip_set_fini(&s->other_hosts);
 	if (list && spans_decode(list, &all))
@@ -319,5 +319,5 @@ void node_status_fini(struct node_status *s)
 	json_decref(s->networks);
 	free(s->lacks);
 	free(s->lack_codes);
-	*s = (struct node_status){0};
+	*s = (struct node_status){};
 }

@@ -132,7 +132,7 @@ static bool add_spans(
 	struct ip_set *to, const struct ip_set *addresses, const struct ip_set *of_nodes)
 {
 	const size_t room = MAX_SERVICE_SPANS - to->n;
-	cleanup_ip_set struct ip_set more = {0};
+	cleanup_ip_set struct ip_set more = {};
 
 	ip_set_add(&more, addresses);
 	ip_set_remove(&more, of_nodes);
@@ -143,7 +143,7 @@ static bool add_spans(
 /* Load balancers come first, because any tenant can write externalIPs. */
 void services_annotate(struct services *s, const struct ip_set *of_nodes)
 {
-	cleanup_strlist struct strlist spans = {0};
+	cleanup_strlist struct strlist spans = {};
 	bool fits;
 
 	(void)services_addresses(s);

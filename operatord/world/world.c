@@ -77,7 +77,7 @@ static void read_node_addresses(struct world *w, struct row *row, const json_t *
 	const json_t *list = json_object_get(status, "addresses");
 	cleanup_ip_set struct ip_set before = row->node_addresses;
 
-	row->node_addresses = (struct ip_set){0};
+	row->node_addresses = (struct ip_set){};
 	for (size_t i = 0; i < json_array_size(list) && row->node_addresses.n < MAX_NODE_ADDRESSES; i++) {
 		const json_t *entry = json_array_get(list, i);
 		const char *type = text_at(entry, "type");
@@ -175,7 +175,7 @@ static uint64_t written_ms(const json_t *object)
 {
 	const int64_t wall = wall_ms(), now = (int64_t)now_ms();
 	const char *last = "";
-	struct tm parts = {0};
+	struct tm parts = {};
 
 	JSON_FOR_EACH (entry, json_object_get(metadata_of(object), "managedFields"))
 		if (strcmp(text_at(entry, "time"), last) > 0) /* all in UTC, in the same form */

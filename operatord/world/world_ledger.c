@@ -31,7 +31,7 @@ static bool set_holding(struct world *w, struct row *row, struct holding *holdin
 
 static void clear_holding(struct world *w, struct row *row)
 {
-	(void)set_holding(w, row, &(struct holding){0});
+	(void)set_holding(w, row, &(struct holding){});
 }
 
 static void update_usable(struct world *w)

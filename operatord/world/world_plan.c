@@ -85,7 +85,7 @@ static void find_owners(struct world *w)
 
 static void share_fixed_addresses(struct world *w)
 {
-	cleanup_ip_set struct ip_set fixed = {0};
+	cleanup_ip_set struct ip_set fixed = {};
 
 	for (const struct config *c = w->configs; c; c = c->hh.next)
 		ip_set_add(&fixed, &c->spec.fixed);
@@ -201,7 +201,7 @@ const char *row_wanted_nodes(const struct world *w, const struct row *row)
 static uint64_t annotate_hosts(struct world *w, uint64_t now)
 {
 	const char *problem = w->hosts.problem;
-	cleanup_ip_set struct ip_set of_nodes = {0};
+	cleanup_ip_set struct ip_set of_nodes = {};
 	uint64_t next;
 
 	w->hosts.is_wanted = false;
@@ -222,7 +222,7 @@ static uint64_t annotate_hosts(struct world *w, uint64_t now)
 static uint64_t compare_services(struct world *w, uint64_t now)
 {
 	const struct ip_set *all = services_addresses(&w->services);
-	cleanup_ip_set struct ip_set of_nodes = {0};
+	cleanup_ip_set struct ip_set of_nodes = {};
 	uint64_t next;
 
 	for (const struct row *row = w->rows; row && all->n > 0; row = row->hh.next) {

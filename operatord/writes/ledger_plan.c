@@ -125,7 +125,7 @@ bool ledger_head_needs_tidying(const struct world *w)
 
 size_t ledger_plan_folds(const struct world *w, size_t most, unsigned *ret)
 {
-	size_t bytes[LEDGER_PAGES] = {0}, total = 0, n = 0;
+	size_t bytes[LEDGER_PAGES] = {}, total = 0, n = 0;
 
 	FOR_EACH_NODE (row, w)
 		if (row->is_in_head && !is_folded(w, row)) {

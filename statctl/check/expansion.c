@@ -13,7 +13,7 @@
 /* As netclaim.selector of the chart. The caller frees the result. */
 static char *pool_condition(const json_t *networks, const char *name)
 {
-	cleanup_strlist struct strlist pools = {0};
+	cleanup_strlist struct strlist pools = {};
 	cleanup_free char *listed = NULL;
 
 	strlist_add(&pools, name);
@@ -71,7 +71,7 @@ void advise_sharing(const struct doc *doc, const json_t *node_config, struct str
 	json_auto_t *names = json_object(); /* entries for different nodes may have one name */
 
 	JSON_FOR_EACH (entry, json_object_get(spec, "networks")) {
-		struct network n = {0};
+		struct network n = {};
 		struct err err;
 		json_auto_t *for_any_node = json_copy((json_t *)(uintptr_t)entry);
 
@@ -105,7 +105,7 @@ void advise_spaces(const struct doc *doc, const json_t *node_config, struct strl
 	JSON_FOR_EACH (
 		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
 		json_auto_t *pool = network_address_pool(network);
-		cleanup_ip_set struct ip_set addresses = {0};
+		cleanup_ip_set struct ip_set addresses = {};
 		char span[IP_SPAN_TEXT_SIZE];
 		const json_t *earlier;
 
@@ -146,7 +146,7 @@ void warn_of_reserved_addresses(
 
 	JSON_FOR_EACH_AT (i, network, json_object_get(spec, "networks")) {
 		json_auto_t *pool = network_address_pool(network);
-		cleanup_ip_set struct ip_set fixed = {0}, both = {0};
+		cleanup_ip_set struct ip_set fixed = {}, both = {};
 		char address[IP_TEXT_SIZE];
 
 		(void)json_object_del(

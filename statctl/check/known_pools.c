@@ -92,7 +92,7 @@ static void add_with_drivers(struct known_pools *all, struct known_pool *to,
 
 void known_pools_add(struct known_pools *all, const struct node_config *config)
 {
-	struct examples examples = {0};
+	struct examples examples = {};
 
 	examples_list(config, &examples);
 	LIST_FOR_EACH (const struct pool, pool, &config->spec.pools.pools) {

@@ -83,7 +83,7 @@ static struct node_group make_group(
 struct node_groups node_groups_split(json_t *config)
 {
 	json_auto_t *selectors = json_array();
-	struct node_groups groups = {0};
+	struct node_groups groups = {};
 
 	JSON_FOR_EACH (network, networks_of(config))
 		(void)json_array_append_new(selectors, json_shared(selector_of(network)));

@@ -285,7 +285,7 @@ static void put_outside_classes(
 /* The caller's. */
 static char *format_entry(const struct writing *w, const struct limit *limit)
 {
-	cleanup_strlist struct strlist allowed = {0}, final = {0};
+	cleanup_strlist struct strlist allowed = {}, final = {};
 	struct buf text = BUF_INIT;
 	unsigned first, last;
 
@@ -334,7 +334,7 @@ static void end_policy(struct writing *w)
 			w->policy.variables, "validations", w->policy.validations));
 	add_object(w->items, "ValidatingAdmissionPolicyBinding", name,
 		json_pack("{ss s[s]}", "policyName", name, "validationActions", "Deny"));
-	w->policy = (struct policy){0};
+	w->policy = (struct policy){};
 }
 
 /* table: the entries of the namespaces from `first` on, and before `end` unless that is NULL. others: that of the rest. */
@@ -382,7 +382,7 @@ static void add_pool(struct writing *w)
 	const struct limits *limits = &w->of->pool.limits;
 	cleanup_buf struct buf table = BUF_INIT;
 	cleanup_free char *others = NULL;
-	struct strmap named = {0};
+	struct strmap named = {};
 	const char *first = "";
 
 	for (const struct limit *limit = limits->v; limit < limits->v + limits->n; limit++) {
@@ -418,7 +418,7 @@ static struct rec_int default_vlan(const struct pool *pool)
 	const struct device_config *c = pool->parameters;
 
 	if (!c)
-		return (struct rec_int){0};
+		return (struct rec_int){};
 	return c->vf && c->vf->vlan.set ? c->vf->vlan : c->vlan;
 }
 

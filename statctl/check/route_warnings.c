@@ -40,7 +40,7 @@ static bool is_on_link(const struct device_config *config, const struct route_op
 {
 	static const char *const never_routed[] = {
 		"224.0.0.0/3", "169.254.0.0/16", "ff00::/8", "fe80::/10"};
-	cleanup_ip_set struct ip_set rest = {0}, near = {0};
+	cleanup_ip_set struct ip_set rest = {}, near = {};
 
 	if (route_is_default(route))
 		return false;
@@ -97,8 +97,8 @@ static char *why_no_dhcp_router(const struct device_config *config,
 /* Its routes get the gateway of the network, a range or a plugin, but not that of a DHCP server. */
 char *address_pool_why_doubtful(const struct address_pool *pool, const struct pool *network)
 {
-	cleanup_ip_set struct ip_set subnets = {0};
-	struct device_config config = {0};
+	cleanup_ip_set struct ip_set subnets = {};
+	struct device_config config = {};
 	char *why = NULL;
 
 	if (!pool || pool->ipam || pool->without_part.n > 0)
@@ -140,7 +140,7 @@ char *pool_why_doubtful(const struct node_config_spec *spec, const struct pool *
 		options->address_pool
 			? address_pool_find(&spec->address_pools, options->address_pool)
 			: NULL;
-	cleanup_ip_set struct ip_set subnets = {0};
+	cleanup_ip_set struct ip_set subnets = {};
 	char *why = NULL;
 
 	if (!config)

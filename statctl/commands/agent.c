@@ -24,7 +24,7 @@ static json_t *plan_node(
 
 static int show_node_view(struct statctl *s, const char *pod_prefix)
 {
-	struct node_view view = {0};
+	struct node_view view = {};
 
 	node_view_make(s, pod_prefix, &view);
 	output_json_line(rec_encode(&rec_node_view, &view));
@@ -34,8 +34,8 @@ static int show_node_view(struct statctl *s, const char *pod_prefix)
 
 static int send_probes(const json_t *asked, struct err *err)
 {
-	struct probe_request request = {0};
-	struct probed_link link = {0};
+	struct probe_request request = {};
+	struct probed_link link = {};
 	int rc = rec_decode(&rec_probe_request, asked, REC_LENIENT, "", NULL, &request, err);
 
 	if (rc == 0)

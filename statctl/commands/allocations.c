@@ -117,7 +117,7 @@ static void cell_claim_brief(const void *row, struct buf *out)
 
 static void cell_addresses(const void *row, struct buf *out)
 {
-	cleanup_strlist struct strlist all = {0};
+	cleanup_strlist struct strlist all = {};
 
 	alloc_addresses(row, &all);
 	for (size_t i = 0; i < all.n; i++)
@@ -127,7 +127,7 @@ static void cell_addresses(const void *row, struct buf *out)
 /* The first address, of IPv4 if there is one, and the number of others: "10.0.0.2+1". */
 static void cell_addresses_brief(const void *row, struct buf *out)
 {
-	cleanup_strlist struct strlist all = {0};
+	cleanup_strlist struct strlist all = {};
 	const char *first = NULL;
 
 	alloc_addresses(row, &all);
@@ -252,7 +252,7 @@ int run_allocations(struct statctl *s, const struct request *request, struct err
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct alloc_row), &now};
 	const struct table_list list = {.table = TABLE_ALLOCATIONS};
-	struct table_list_result rows = {0};
+	struct table_list_result rows = {};
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;

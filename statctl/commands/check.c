@@ -466,7 +466,7 @@ static void check_config(const struct doc *doc, const json_t *object, struct str
 {
 	const json_t *spec = json_object_get(object, "spec");
 	const size_t n_pools = json_array_size(json_object_get(spec, "pools")); /* those of networks follow */
-	struct examples examples = {0};
+	struct examples examples = {};
 	struct node_config config;
 	struct err err;
 
@@ -548,7 +548,7 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 {
 	const struct node_ranges node = {.name = xstrdup(text_at(json_object_get(object, "metadata"), "name")),
 		.ranges = address_ranges_of_spec(json_object_get(object, "spec"))};
-	struct ip_set joined = {0};
+	struct ip_set joined = {};
 	bool overlaps = false;
 	size_t level = 0;
 
@@ -675,8 +675,8 @@ static bool is_values(const struct manifest *m, const struct manifest_object *o)
 static void check_object(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	const bool is_claim = claim_form_applies(o), is_node = strcmp(o->kind, CONFIG_KIND) == 0;
-	cleanup_strlist struct strlist mistakes = {0}, warnings = {0};
-	struct examined examined = {0};
+	cleanup_strlist struct strlist mistakes = {}, warnings = {};
+	struct examined examined = {};
 	struct doc *doc;
 	struct err err;
 

@@ -135,7 +135,7 @@ void commands_with(unsigned options, struct buf *out)
 int run_version(struct statctl *s, const struct request *request UNUSED, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_STATUS)->result;
-	struct status_result status = {0};
+	struct status_result status = {};
 
 	output_line(TINT_NONE, "statctl %s", NETCLAIM_VERSION);
 	if (statctl_call(s, API_STATUS, NULL, &status, err) < 0)

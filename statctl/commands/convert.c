@@ -122,7 +122,7 @@ static void convert_definitions(
 	struct converter *all, struct kept_objects *kept, const json_t *generated)
 {
 	LIST_FOR_EACH (const struct kept_object, object, kept) {
-		struct definition d = {0};
+		struct definition d = {};
 
 		conversion_init(&d.conversion, doc_name(object->doc), object->line);
 		definition_read(&all->options, object->doc, &d);
@@ -151,7 +151,7 @@ static void convert_all_definitions(struct converter *all)
 
 static void convert_file(struct converter *all, const char *path)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	struct err err;
 
 	if ((all->request->from_stdin ? manifest_read_framed(path, &m, &err)

@@ -15,7 +15,7 @@ struct use {
 
 static struct use use_of(const char *device, const struct table_list_result *rows)
 {
-	struct use use = {0};
+	struct use use = {};
 
 	LIST_FOR_EACH (const struct alloc_row, a, &rows->allocations) {
 		if (strcmp(a->device_name, device) != 0)
@@ -221,8 +221,8 @@ static int show(const struct request *request, struct table_list_result *rows, s
 int run_devices(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct output_table table = {.columns = columns, .n_columns = ARRAY_SIZE(columns)};
-	const struct table_list both = {0};
-	struct table_list_result rows = {0};
+	const struct table_list both = {};
+	struct table_list_result rows = {};
 	int status;
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)

@@ -153,7 +153,7 @@ static int diagnose_rows(struct statctl *s, const struct request *request,
 int run_diagnose(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct table_list allocations = {TABLE_ALLOCATIONS}, devices = {TABLE_DEVICES};
-	struct node_facts node = {0};
+	struct node_facts node = {};
 	struct diagnosed_peer peer;
 	int status = -1;
 

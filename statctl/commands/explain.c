@@ -84,7 +84,7 @@ static void show_allocation(const struct alloc_row *a, const struct facts *f)
 	const struct history_entry *e = find_history(f, a->claim_uid);
 	const char *client_mac = learnt_of(a->config)->client_mac;
 	cleanup_buf struct buf device = BUF_INIT;
-	cleanup_strlist struct strlist addresses = {0};
+	cleanup_strlist struct strlist addresses = {};
 
 	alloc_device(a, &device);
 	output_field("device", TINT_NONE, "%s%s%s", device.data, a->pod_if_name ? ", in the pod as " : "",
@@ -312,7 +312,7 @@ static void show_refusal(const struct pool_status *status, const struct device_r
 {
 	const struct manager_type *manager = manager_type_parse(d->manager);
 	json_auto_t *tree = packed_open(status->filter);
-	struct pool_filter filter = {0};
+	struct pool_filter filter = {};
 	const struct pool pool = {.filter = tree ? &filter : NULL, .offer = status->offer};
 	cleanup_free char *why = NULL;
 	struct err newer; /* statd has a manager that this program does not know */
@@ -416,7 +416,7 @@ static int explain(const struct request *request, const struct facts *f, struct 
 
 int run_explain(struct statctl *s, const struct request *request, struct err *err)
 {
-	const struct table_list both = {0};
+	const struct table_list both = {};
 	struct facts f = {.now = wall_ms()};
 	struct err ignored;
 	int status = -1;

@@ -82,7 +82,7 @@ void explain_filter_of_pool(const struct pool_status *pool)
 
 static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
 {
-	const struct row_filter present = row->filter ? *row->filter : (struct row_filter){0};
+	const struct row_filter present = row->filter ? *row->filter : (struct row_filter){};
 	const int64_t hash = pool ? packet_filter_hash(&pool->packets) : 0;
 
 	if (problem_find(row, PROBLEM_FILTER) ||

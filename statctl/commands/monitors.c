@@ -47,7 +47,7 @@ static void choose(const struct request *request, struct monitors_result *r)
 int run_monitors(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_MONITORS)->result;
-	struct monitors_result r = {0};
+	struct monitors_result r = {};
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;

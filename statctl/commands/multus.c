@@ -104,7 +104,7 @@ static void print_text(const struct assignment *a, enum output_format format)
 
 static json_t *encode_network(const struct assigned *a)
 {
-	const struct grant none = {0}, *g = a->device ? a->device : &none;
+	const struct grant none = {}, *g = a->device ? a->device : &none;
 
 	return json_pack("{ss ss ss ss* ss* ss* ss* ss* ss*}", "namespace", a->network->namespace, "name", a->network->name,
 		"interface", a->interface, "resourceName", a->resource, "deviceID", g->id, "container", g->container, "claim",

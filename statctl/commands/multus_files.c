@@ -49,7 +49,7 @@ static json_t *list_for(const char *kind, json_t *pods, const struct multus_sour
 
 static int read_objects(const char *path, json_t *pods, struct multus_sources *to, struct err *err)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 
 	if (manifest_read_input(path, &m, err) < 0 || (m.mistakes.n > 0 && manifest_check(&m, err) < 0))
 		return -1;

@@ -159,14 +159,14 @@ static size_t encode_get(const json_t *pod, pb_byte_t *to, size_t size)
 int multus_ask_kubelet(const char *socket, struct multus_sources *ret, struct err *err)
 {
 	pb_byte_t request[2 * NAME_MAX_BYTES];
-	struct reply reply = {0};
+	struct reply reply = {};
 	int outcome = call(socket, "List", "", 0, &reply, err);
 
 	if (reply.is_too_large) {
 		(void)findings_add(&ret->findings, FINDING_FATAL, socket, "run fewer pods or containers on this node",
 			"answers with more than 16 MiB, which Multus does not accept");
 		buf_fini(&reply.body);
-		reply = (struct reply){0};
+		reply = (struct reply){};
 		outcome = call(socket, "Get", request, encode_get(ret->pod, request, sizeof(request)), &reply, err);
 	}
 	if (outcome == 0)

@@ -120,7 +120,7 @@ static int get_definitions(struct cluster *c, struct multus_sources *to, struct 
 static int get_claims(struct cluster *c, const char *namespace, struct multus_sources *to, struct err *err)
 {
 	const char *node = text_at(json_object_get(to->pod, "spec"), "nodeName");
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	int outcome = podclaims_names(to->pod, &names, err);
 
 	for (size_t i = 0; i < names.n && outcome == 0; i++)

@@ -20,7 +20,7 @@ static void report_of_host(
 		.after = after,
 		.config = config,
 		.plan = plan};
-	struct range_plan ranges = {0};
+	struct range_plan ranges = {};
 
 	LIST_FOR_EACH (const struct planned_pool, pool, &plan->pools) {
 		if (!pool->settings)
@@ -44,7 +44,7 @@ static int plan_host(struct statctl *s, const struct request *request,
 	const struct planned_config *planned, struct plan_report *ret, struct err *err)
 {
 	json_auto_t *answer = NULL;
-	struct node_plan plan = {0};
+	struct node_plan plan = {};
 	struct node_config config;
 	int rc;
 
@@ -61,8 +61,8 @@ static int plan_host(struct statctl *s, const struct request *request,
 
 int run_plan(struct statctl *s, const struct request *request, struct err *err)
 {
-	struct planned_config planned = {0};
-	struct plan_report report = {0};
+	struct planned_config planned = {};
+	struct plan_report report = {};
 	int status;
 
 	if (request->cluster)

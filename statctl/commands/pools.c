@@ -143,7 +143,7 @@ static void show(const struct request *request, struct pools_result *r)
 
 int run_pools(struct statctl *s, const struct request *request, struct err *err)
 {
-	struct pools_result r = {0};
+	struct pools_result r = {};
 	int status;
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)

@@ -22,7 +22,7 @@ static bool can_prepare(const struct status_result *r)
 /* 0: settled, which a node without statd is, too. 1: not yet, err has the reason. */
 static int check_settled(struct statctl *s, struct err *err)
 {
-	struct status_result r = {0};
+	struct status_result r = {};
 
 	err_clear(err);
 	if (statctl_call(s, API_STATUS, NULL, &r, err) < 0)

@@ -23,8 +23,8 @@ static void put_table(const char *name, const struct rec_desc *desc, const void 
 int run_statedb(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_TABLE_LIST)->result;
-	struct table_list_result rows = {0};
-	struct table_list list = {0};
+	struct table_list_result rows = {};
+	struct table_list list = {};
 	bool all;
 
 	if (table_name_of(request->operands[0], &list.table, err) < 0)

@@ -76,7 +76,7 @@ static void show_sentences(const char *heading, enum tint tint, const struct str
 
 static void show_notes(const struct status_result *r)
 {
-	cleanup_strlist struct strlist others = {0};
+	cleanup_strlist struct strlist others = {};
 
 	for (size_t i = 0; i < r->notes.n; i++)
 		if (!strlist_has(&r->failures, r->notes.v[i]))
@@ -207,7 +207,7 @@ static int ask(
 int run_status(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct rec_desc *desc = api_method_info(API_STATUS)->result;
-	struct status_result r = {0};
+	struct status_result r = {};
 	int status;
 
 	if (ask(s, request, &r, err) < 0)

@@ -8,7 +8,7 @@
 
 int run_summary(struct statctl *s UNUSED, const struct request *request, struct err *err)
 {
-	cleanup_summary struct summary summary = {0};
+	cleanup_summary struct summary summary = {};
 
 	if (!request->cluster) {
 		(void)err_set(err, ERR_INVALID,

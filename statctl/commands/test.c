@@ -15,7 +15,7 @@ int run_test(struct statctl *s, const struct request *request, struct err *err)
 		.node = request->node,
 		.sample = (size_t)request->sample,
 	};
-	struct test_rows rows = {0};
+	struct test_rows rows = {};
 	int status = -1;
 
 	if (request->cluster)

@@ -153,9 +153,9 @@ static void show(const struct table_list_result *rows, struct svg *svg)
 
 int run_topology(struct statctl *s, const struct request *request, struct err *err)
 {
-	const struct table_list both = {0};
-	struct table_list_result rows = {0};
-	struct svg svg = {0};
+	const struct table_list both = {};
+	struct table_list_result rows = {};
+	struct svg svg = {};
 
 	if (statctl_call(s, API_TABLE_LIST, &both, &rows, err) < 0)
 		return -1;

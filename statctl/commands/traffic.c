@@ -204,7 +204,7 @@ static struct rec_int rate_of(struct rec_int from, struct rec_int to, int64_t ms
 
 	if (from.set && to.set && rate >= 0 && rate < (double)INT64_MAX)
 		return (struct rec_int){(int64_t)(rate + 0.5), true};
-	return (struct rec_int){0};
+	return (struct rec_int){};
 }
 
 static void set_rates(struct traffic_row *now, const struct traffic_row *before)
@@ -244,11 +244,11 @@ static void print_rates(const struct request *request, struct traffic_result *no
 /* Returns only with an error. */
 static int watch_rates(struct statctl *s, const struct request *request, struct err *err)
 {
-	struct traffic_result before = {0};
+	struct traffic_result before = {};
 	bool has_read = false, is_away = false;
 
 	for (;; statctl_pause(s, INTERVAL_MS)) {
-		struct traffic_result now = {0};
+		struct traffic_result now = {};
 		const bool was_away = is_away;
 
 		is_away = read_rows(s, request, &now, err) < 0;
@@ -269,7 +269,7 @@ static int watch_rates(struct statctl *s, const struct request *request, struct 
 int run_traffic(struct statctl *s, const struct request *request, struct err *err)
 {
 	const struct output_table table = table_of(request);
-	struct traffic_result r = {0};
+	struct traffic_result r = {};
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;

@@ -90,7 +90,7 @@ static void print_rows(const struct table_list_result *rows, void *ctx)
 			     .op = {TABLE_PRESENT, true},
 			     .allocation = &rows->allocations.v[i]},
 			ctx);
-	w->rows = (struct table_list_result){0};
+	w->rows = (struct table_list_result){};
 }
 
 #define RECONNECT_MS 1000

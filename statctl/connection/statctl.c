@@ -155,7 +155,7 @@ static void on_answer(void *ctx, const struct err *err, const void *result, int 
 int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,
 	struct err *err)
 {
-	const struct empty none = {0};
+	const struct empty none = {};
 	struct answer a = {
 		.desc = api_method_info(method)->result, .result = result, .err = err};
 

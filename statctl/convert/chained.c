@@ -30,7 +30,7 @@ static struct link_sysctl parse_sysctl(const char *key)
 		{"net.ipv6.neigh.", "neighborSysctlIPv6"},
 	};
 	cleanup_free char *dotted = xstrdup(key);
-	struct link_sysctl sysctl = {0};
+	struct link_sysctl sysctl = {};
 
 	for (char *slash = dotted; (slash = strchr(slash, '/'));)
 		*slash = '.';

@@ -32,7 +32,7 @@ void conversion_fini(struct conversion *c)
 	free(c->gateways[0]);
 	free(c->gateways[1]);
 	strlist_fini(&c->remarks);
-	*c = (struct conversion){0};
+	*c = (struct conversion){};
 }
 
 bool conversion_has_type(const struct conversion *c, const char *type)
@@ -206,7 +206,7 @@ struct rec_int section_int(struct section *s, const char *name, int64_t min, int
 		return (struct rec_int){number, value != NULL};
 	section_remark(s, name, REMARK_ERROR, "%" PRId64 " is not from %" PRId64 " to %" PRId64,
 		number, min, max);
-	return (struct rec_int){0};
+	return (struct rec_int){};
 }
 
 struct rec_bool section_bool(struct section *s, const char *name)

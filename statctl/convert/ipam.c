@@ -101,7 +101,7 @@ static const char *use_gateway(
 static void add_range(const struct section *s, const struct plugin_range *r, struct ranges *to)
 {
 	const char *gateway = use_gateway(s, r, to);
-	cleanup_ip_set struct ip_set set = {0};
+	cleanup_ip_set struct ip_set set = {};
 	struct ip_span span = hosts_of(r->subnet);
 
 	narrow(s, r->first_field, r->first, &span, &span.first);

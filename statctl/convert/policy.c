@@ -345,7 +345,7 @@ static bool read_selector(struct section *spec, struct policy *p)
 	struct section s = section_object(spec, "podSelector");
 	struct section labels = section_object(&s, "matchLabels");
 	const struct section list = section_list(&s, "matchExpressions");
-	cleanup_strlist struct strlist terms = {0};
+	cleanup_strlist struct strlist terms = {};
 	bool is_valid;
 
 	JSON_FOR_EACH_MEMBER (key, value, labels.value) {
@@ -532,7 +532,7 @@ void policies_fini(struct policies *all)
 	}
 	free(all->v);
 	json_decref(all->by_object);
-	*all = (struct policies){0};
+	*all = (struct policies){};
 }
 
 /* --- the policies of a network ------------------------------------------------------------ */
@@ -621,7 +621,7 @@ static struct policy_group *group_of(
 	index = index_of(&scope->by_selector, p->selector, scope->n);
 	if (index == scope->n) {
 		scope->v = array_grown(scope->v, scope->n, &scope->max, sizeof(*scope->v));
-		scope->v[scope->n++] = (struct policy_group){0};
+		scope->v[scope->n++] = (struct policy_group){};
 	}
 	return &scope->v[index];
 }
@@ -707,7 +707,7 @@ static void append_subnet(struct ip_set *set, const char *subnet)
 static void add_peer_addresses(struct peer_addresses *to, const json_t *peer)
 {
 	const char *cidr = text_at(json_object_get(peer, "ipBlock"), "cidr");
-	cleanup_ip_set struct ip_set block = {0}, holes = {0};
+	cleanup_ip_set struct ip_set block = {}, holes = {};
 
 	append_subnet(&block, cidr);
 	JSON_FOR_EACH (except, exceptions_of(peer)) {
@@ -721,7 +721,7 @@ static void add_peer_addresses(struct peer_addresses *to, const json_t *peer)
 
 static bool allows_exception(const struct rule_list *list, enum direction d)
 {
-	struct peer_addresses all = {0};
+	struct peer_addresses all = {};
 	bool found = false;
 
 	LIST_FOR_EACH (const struct policy_rule, rule, list) {
@@ -733,7 +733,7 @@ static bool allows_exception(const struct rule_list *list, enum direction d)
 	}
 	for (size_t family = 0; family < 2; family++) {
 		cleanup_ip_set struct ip_set allowed = all.allowed[family];
-		cleanup_ip_set struct ip_set excepted = all.excepted[family], both = {0};
+		cleanup_ip_set struct ip_set excepted = all.excepted[family], both = {};
 
 		ip_set_sort(&allowed);
 		ip_set_sort(&excepted);
@@ -750,7 +750,7 @@ static void put_rules(json_t *to, enum direction d, const struct policy_scope *s
 	const struct policy_group *group, size_t *room)
 {
 	const struct section spec = spec_of(group->first);
-	struct rule_list list = {0};
+	struct rule_list list = {};
 	size_t n_left = rule_list_join(&list, &scope->all_pods.lists[d], room);
 	json_t *rules;
 

@@ -27,7 +27,7 @@ static json_t *route_of(struct section *s)
 	const char *destination = section_checked(s, "dst", check_ip_subnet);
 	const char *gateway = section_checked(s, "gw", check_ip_address);
 	json_auto_t *route = json_pack("{ss*}", "destination", destination);
-	struct route_option decoded = {0};
+	struct route_option decoded = {};
 	struct err err;
 
 	copy_number(s, "priority", route, "metric");

@@ -25,7 +25,7 @@ static void check_parameters(const struct section *config)
 {
 	const struct conversion *c = config->c;
 	json_auto_t *all = json_deep_copy(c->parameters);
-	struct device_config decoded = {0};
+	struct device_config decoded = {};
 	struct err err;
 
 	if (conversion_has_type(c, "sriov") && json_object_get(c->network, "vlan"))
@@ -42,7 +42,7 @@ static void check_parameters(const struct section *config)
 static void check_network(const struct section *config)
 {
 	json_auto_t *tree = with_parent(config->c->network, "parent");
-	struct network network = {0};
+	struct network network = {};
 	struct err err;
 
 	(void)json_object_set_new(tree, "name", json_string("name"));
@@ -94,7 +94,7 @@ int verify_decode(const json_t *network, struct node_config *ret, struct err *er
 /* Fills *ret with the path and the text of each mistake. */
 static void find_mistakes(const json_t *networks, struct strmap *ret)
 {
-	cleanup_strlist struct strlist with_lines = {0};
+	cleanup_strlist struct strlist with_lines = {};
 	cleanup_free char *text = format_config(networks);
 	const struct doc_text in = {.name = "output", .text = text, .len = strlen(text)};
 	struct node_config config;
@@ -167,7 +167,7 @@ static char *with_index(const char *text, size_t at)
 static void verify_node(struct converted_networks *all, const json_t *entries,
 	const json_t *of_node, json_t *reported)
 {
-	struct strmap mistakes = {0};
+	struct strmap mistakes = {};
 
 	find_mistakes(of_node, &mistakes);
 	for (size_t i = 0; i < mistakes.n; i++) {

@@ -177,7 +177,7 @@ static void choose_parent(struct vf_group *group, const struct vf_resources *all
 
 static struct vf_groups find_groups(struct vf_resources *all, const struct vf_resource *found)
 {
-	struct vf_groups groups = {0};
+	struct vf_groups groups = {};
 
 	LIST_FOR_EACH (struct vf_resource, r, all) {
 		if (!vf_resource_is_same(found, r))
@@ -231,7 +231,7 @@ static void fit_to_vfio(const struct section *s, json_t *entry, json_t *paramete
 {
 	static const char *const of_port[] = {"vf", "interface", "ingress", "egress", NULL};
 	static const char *const of_interface[] = {"hardwareAddr", "addresses", NULL};
-	cleanup_strlist struct strlist removed = {0};
+	cleanup_strlist struct strlist removed = {};
 	cleanup_free char *names = NULL;
 
 	if (json_object_del(entry, "dhcp") == 0)

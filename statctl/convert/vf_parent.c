@@ -26,7 +26,7 @@ static bool has_same_settings(const struct vf_settings *a, const struct vf_setti
 /* Appends what the PFs have at this position. Returns the number of characters; 0: a set cannot hold them. */
 static size_t put_position(struct buf *pattern, const struct strlist *pfs, size_t at)
 {
-	bool has[UINT8_MAX + 1] = {0}, is_plain = true;
+	bool has[UINT8_MAX + 1] = {}, is_plain = true;
 	size_t n = 0;
 
 	for (size_t i = 0; i < pfs->n; i++) {
@@ -60,7 +60,7 @@ static char *exact_pattern(const struct strlist *pfs)
 
 char *vf_parent_of(const struct vf_range *ranges, size_t n, struct buf *why)
 {
-	cleanup_strlist struct strlist pfs = {0};
+	cleanup_strlist struct strlist pfs = {};
 	char *pattern;
 
 	ARRAY_FOR_EACH (const struct vf_range, range, ranges, n) {

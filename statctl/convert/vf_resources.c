@@ -60,7 +60,7 @@ static void complete_resource(struct vf_resource *r)
 	if (r->conversion.worst != REMARK_ERROR)
 		return;
 	clear_ranges(r);
-	add_unknown_pf(r, (struct vf_settings){0}, "has an error");
+	add_unknown_pf(r, (struct vf_settings){}, "has an error");
 }
 
 void vf_resources_fini(struct vf_resources *all)
@@ -209,7 +209,7 @@ static bool has_spans(const struct strlist *entries)
 /* Returns whether the selector names a PF. */
 static bool read_pfs(struct vf_resource *r, struct section *s, struct vf_settings settings)
 {
-	cleanup_strlist struct strlist names = {0}, addresses = {0};
+	cleanup_strlist struct strlist names = {}, addresses = {};
 	const struct strlist *entries;
 	struct err err;
 
@@ -269,7 +269,7 @@ static void read_node_selector(struct vf_resource *r, struct section *spec)
 static struct vf_settings read_policy_settings(struct section *s)
 {
 	const char *link_type = section_choice(s, "linkType", "eth|ETH|ib|IB");
-	struct vf_settings settings = {0};
+	struct vf_settings settings = {};
 
 	settings.count = section_int(s, "numVfs", 0, MAX_VFS).v;
 	settings.mtu = section_int(s, "mtu", 0, UINT16_MAX).v;
@@ -350,7 +350,7 @@ void vf_resources_read_policy(struct vf_resources *all, const struct doc *doc, u
 /* Returns whether the VFs are on vfio-pci. */
 static bool read_drivers(struct section *s)
 {
-	cleanup_strlist struct strlist drivers = {0};
+	cleanup_strlist struct strlist drivers = {};
 	bool has_vfio;
 
 	read_texts(s, "drivers", &drivers);
@@ -369,8 +369,8 @@ static bool read_drivers(struct section *s)
 
 static void read_selectors(struct vf_resource *r, struct section *s)
 {
-	cleanup_strlist struct strlist link_types = {0};
-	struct vf_settings settings = {0};
+	cleanup_strlist struct strlist link_types = {};
+	struct vf_settings settings = {};
 
 	settings.has_vfio = read_drivers(s);
 	settings.has_rdma = section_bool(s, "isRdma").v;
@@ -404,7 +404,7 @@ static void read_all_selectors(struct vf_resource *r, struct section *element)
 	}
 	section_close(&s);
 	if (r->ranges.n == 0)
-		add_unknown_pf(r, (struct vf_settings){0}, NO_PF_NAMED);
+		add_unknown_pf(r, (struct vf_settings){}, NO_PF_NAMED);
 }
 
 static void read_element(struct vf_resource *r, const json_t *element)
@@ -417,7 +417,7 @@ static void read_element(struct vf_resource *r, const json_t *element)
 	r->prefix = xstrdup_opt(section_checked(&s, "resourcePrefix", check_dns_subdomain));
 	if (type && !str_equal(type, "netDevice")) {
 		add_unknown_pf(
-			r, (struct vf_settings){0}, "does not have the deviceType netDevice");
+			r, (struct vf_settings){}, "does not have the deviceType netDevice");
 		section_skip_rest(&s);
 	} else {
 		read_all_selectors(r, &s);

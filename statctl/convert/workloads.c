@@ -193,7 +193,7 @@ static char *format_entry(const struct selection *entry, const char *if_name)
 static int plan_entry(
 	const json_t *network, const char *annotation, struct alloc_row *ret, struct err *err)
 {
-	struct examples examples = {0};
+	struct examples examples = {};
 	struct node_config config;
 	const struct pool *pool;
 	int rc = 0;
@@ -268,7 +268,7 @@ static void judge_entry(struct workload *w, const struct section *s,
 	const struct selection *entry = &entries->v[at];
 	cleanup_free char *name = xasprintf("%s/%s", entry->namespace, entry->name),
 			  *alone = NULL;
-	cleanup_strlist struct strlist warnings = {0};
+	cleanup_strlist struct strlist warnings = {};
 	struct planned *p = &all[at];
 	struct err err;
 
@@ -311,7 +311,7 @@ static int64_t amount_of(const json_t *container, const char *resource)
 static void judge_requests(const struct workload *w, const struct section *spec,
 	const struct planned *all, size_t n)
 {
-	cleanup_strlist struct strlist resources = {0};
+	cleanup_strlist struct strlist resources = {};
 
 	ARRAY_FOR_EACH (const struct planned, p, all, n)
 		if (*text_at(p->network, "replacesResource"))
@@ -360,8 +360,8 @@ void workload_judge(struct workload *w, const json_t *networks)
 			  *of_spec = xasprintf("%sspec", w->kind->path);
 	const struct section annotations = section_open(&w->conversion, NULL, of_annotations),
 			     spec = section_open(&w->conversion, NULL, of_spec);
-	struct planned all[MAX_ENTRIES] = {0};
-	struct selections entries = {0};
+	struct planned all[MAX_ENTRIES] = {};
+	struct selections entries = {};
 	struct err err;
 
 	if (*annotation_of(w->pod, MULTUS_DEFAULT))

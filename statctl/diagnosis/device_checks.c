@@ -455,7 +455,7 @@ static void check_part(const struct diagnosis *d, enum pod_part part,
 static void check_flow_sets(const struct diagnosis *d, const struct netns_findings *n)
 {
 	const struct ip_prefix crowded = ip_prefix_from(n->crowded_address);
-	struct ip_prefix first = {0};
+	struct ip_prefix first = {};
 	bool is_harmless;
 
 	for (size_t i = 0; i < d->row->addresses.n && first.bits != crowded.bits; i++)

@@ -113,7 +113,7 @@ static void print_checks(const struct device_report *r)
 /* Devices share the pod's rules, so several may find the same fault. Causes that follow each other share their cure. */
 static void print_causes(const struct device_report *reports, size_t n)
 {
-	cleanup_strlist struct strlist said = {0};
+	cleanup_strlist struct strlist said = {};
 	const char *cure = NULL;
 
 	ARRAY_FOR_EACH (const struct device_report, r, reports, n)
@@ -133,7 +133,7 @@ static void print_causes(const struct device_report *reports, size_t n)
 
 static void print_omissions(const struct device_report *reports, size_t n)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	cleanup_free char *list = NULL;
 
 	ARRAY_FOR_EACH (const struct device_report, r, reports, n)

@@ -3,7 +3,6 @@
 
 /* Why a pod's packets get no answer: the one list of causes and cures, for `diagnose` and `test`. Pure functions. */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* In the order in which they are printed. tests/integration/networks/test_cures_of_a_silent_wire.py applies each cure. */

@@ -19,33 +19,33 @@ struct field {
 	bool is_list;
 };
 
-static const struct field cdi_device[] = {{"name", NULL, 1, false}, {0}};
-static const struct field claim_resource[] = {{"cdiDevices", cdi_device, 1, true}, {0}};
+static const struct field cdi_device[] = {{"name", NULL, 1, false}, {}};
+static const struct field claim_resource[] = {{"cdiDevices", cdi_device, 1, true}, {}};
 static const struct field dynamic_resource[] = {
 	{"className", NULL, 1, false}, /* until Kubernetes 1.30 */
 	{"claimName", NULL, 2, false},
 	{"claimNamespace", NULL, 3, false},
 	{"claimResources", claim_resource, 4, true},
-	{0},
+	{},
 };
 static const struct field container_devices[] = {
 	{"resourceName", NULL, 1, false},
 	{"deviceIds", NULL, 2, true},
-	{0},
+	{},
 };
 static const struct field container[] = {
 	{"name", NULL, 1, false},
 	{"devices", container_devices, 2, true},
 	{"dynamicResources", dynamic_resource, 5, true},
-	{0},
+	{},
 };
 static const struct field pod[] = {
 	{"name", NULL, 1, false},
 	{"namespace", NULL, 2, false},
 	{"containers", container, 3, true},
-	{0},
+	{},
 };
-static const struct field answer[] = {{"podResources", pod, 1, true}, {0}};
+static const struct field answer[] = {{"podResources", pod, 1, true}, {}};
 
 static const struct field *find_field(const struct field *fields, uint32_t tag)
 {

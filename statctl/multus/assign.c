@@ -465,7 +465,7 @@ void assign(const struct assign_input *in, struct assignment *ret)
 {
 	struct assigning a = {.in = in, .to = ret};
 
-	*ret = (struct assignment){0};
+	*ret = (struct assignment){};
 	select_networks(&a);
 	ret->n = ret->networks.n;
 	ret->v = xcalloc(ret->n + 1, sizeof(*ret->v));
@@ -498,5 +498,5 @@ void assignment_fini(struct assignment *a)
 	selections_fini(&a->networks);
 	grants_fini(&a->grants);
 	findings_fini(&a->findings);
-	*a = (struct assignment){0};
+	*a = (struct assignment){};
 }

@@ -182,8 +182,8 @@ static void explain_direct(const struct claim_sources *from, struct findings *sk
 
 	JSON_FOR_EACH (entry, json_object_get(json_object_get(from->pod, "spec"), "resourceClaims")) {
 		const char *name = text_at(entry, "resourceClaimName");
-		struct findings ignored = {0};
-		struct published found = {0};
+		struct findings ignored = {};
+		struct published found = {};
 		bool is_seen = false;
 
 		JSON_FOR_EACH (status, statuses)

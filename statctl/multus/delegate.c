@@ -32,13 +32,13 @@ static bool find_member(struct json_text object, const char *name, struct json_t
 /* --- checks ----------------------------------------------------------------------------------- */
 
 static const struct shape any_text = {.kind = SHAPE_TEXT}, any_bool = {.kind = SHAPE_BOOL};
-static const struct shape ipam_members[] = {{"type", SHAPE_TEXT, NULL}, {0}};
+static const struct shape ipam_members[] = {{"type", SHAPE_TEXT, NULL}, {}};
 static const struct shape dns_members[] = {
 	{"nameservers", SHAPE_LIST, &any_text},
 	{"domain", SHAPE_TEXT, NULL},
 	{"search", SHAPE_LIST, &any_text},
 	{"options", SHAPE_LIST, &any_text},
-	{0},
+	{},
 };
 static const struct shape plugin_members[] = {
 	{"cniVersion", SHAPE_TEXT, NULL},
@@ -48,7 +48,7 @@ static const struct shape plugin_members[] = {
 	{"ipam", SHAPE_OBJECT, ipam_members},
 	{"dns", SHAPE_OBJECT, dns_members},
 	{"prevResult", SHAPE_OBJECT, NULL},
-	{0},
+	{},
 };
 static const struct shape any_plugin = {.kind = SHAPE_OBJECT, .inner = plugin_members};
 static const struct shape list_members[] = {
@@ -56,7 +56,7 @@ static const struct shape list_members[] = {
 	{"disableCheck", SHAPE_BOOL, NULL},
 	{"disableGC", SHAPE_BOOL, NULL},
 	{"plugins", SHAPE_LIST, &any_plugin},
-	{0},
+	{},
 };
 
 /* False for a list of plugins. */

@@ -27,7 +27,7 @@ struct finding *findings_add(struct findings *f, enum finding_level level, const
 void findings_move(struct findings *to, struct finding *from)
 {
 	LIST_ADD(to, *from);
-	*from = (struct finding){0};
+	*from = (struct finding){};
 }
 
 void findings_fini(struct findings *f)
@@ -38,7 +38,7 @@ void findings_fini(struct findings *f)
 		free(f->v[i].text);
 	}
 	free(f->v);
-	*f = (struct findings){0};
+	*f = (struct findings){};
 }
 
 enum finding_level findings_worst(const struct findings *f)

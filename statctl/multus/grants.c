@@ -36,7 +36,7 @@ void grants_fini(struct grants *g)
 		free(g->v[i].request);
 	}
 	free(g->v);
-	*g = (struct grants){0};
+	*g = (struct grants){};
 }
 
 /* --- order ------------------------------------------------------------------------------------ */

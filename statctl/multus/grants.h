@@ -6,7 +6,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "common/base/err.h"
 

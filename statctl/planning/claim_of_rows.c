@@ -22,7 +22,7 @@ struct authors {
 
 static void authors_init(struct authors *a, const struct alloc_row *row, const json_t *spec)
 {
-	struct device_config defaults = {0};
+	struct device_config defaults = {};
 	struct err ignored;
 
 	*a = (struct authors){.row = row,

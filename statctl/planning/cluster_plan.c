@@ -206,7 +206,7 @@ static void add_job(struct cluster_plan *p, const struct node_job *job)
 		.after = job->after,
 		.failure = job->pod.failure};
 	struct node_config config;
-	struct node_plan plan = {0};
+	struct node_plan plan = {};
 	struct err err;
 
 	if (config_decode(json_object_get(job->request, "plan"), NULL, NULL, &config, &err) ==

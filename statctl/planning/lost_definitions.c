@@ -49,7 +49,7 @@ void lost_definitions_add_pod(void *ctx, const json_t *pod)
 							? MULTUS_TAKEN
 							: MULTUS_NETWORKS);
 	struct lost_definitions *lost = ctx;
-	struct selections entries = {0};
+	struct selections entries = {};
 	struct err invalid;
 
 	if (!lost->users)

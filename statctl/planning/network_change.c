@@ -24,7 +24,7 @@ static void add_field(struct network_change *to, const char *field, struct strli
 static void compare_parameters(
 	const json_t *before, const json_t *after, struct network_change *to)
 {
-	struct device_config both[2] = {0};
+	struct device_config both[2] = {};
 	struct err err;
 
 	if (before)
@@ -97,7 +97,7 @@ void network_change_fini(struct network_change *change)
 json_t *settings_of_entry(const json_t *entry)
 {
 	json_t *settings = json_deep_copy(entry);
-	struct network network = {0};
+	struct network network = {};
 	struct err err;
 
 	(void)json_object_del(settings, "nodeSelector");

@@ -49,7 +49,7 @@ static bool names_router(const struct network *network, const struct address_poo
 static struct ip_prefix find_other_subnet(
 	const struct planned_parent *uplink, const struct address_pool *addresses)
 {
-	struct ip_prefix first = {0};
+	struct ip_prefix first = {};
 
 	for (size_t i = 0; i < uplink->addresses.n; i++) {
 		const struct ip_prefix own = ip_prefix_from(uplink->addresses.v[i]);
@@ -62,7 +62,7 @@ static struct ip_prefix find_other_subnet(
 			cleanup_ip_set struct ip_set set = address_range_set(range);
 
 			if (ip_set_count_common(&set, &(struct ip_set){&subnet, 1}) > 0)
-				return (struct ip_prefix){0};
+				return (struct ip_prefix){};
 		}
 		if (!first.bits)
 			first = ip_prefix_subnet(&own);

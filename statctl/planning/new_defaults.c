@@ -18,9 +18,9 @@ bool release_has_old_defaults(const char *version)
 static void describe_refusal(
 	const struct updated_row *u, const struct pool *pool, struct strlist *to)
 {
-	cleanup_strlist struct strlist own = {0};
+	cleanup_strlist struct strlist own = {};
 	cleanup_free char *paths = NULL, *addresses = NULL;
-	cleanup_strlist struct strlist hosts = {0};
+	cleanup_strlist struct strlist hosts = {};
 
 	if (pool->limits.n == 0) {
 		strlist_add(to,
@@ -54,7 +54,7 @@ static bool may_have_formed_address(const struct updated_row *u)
 {
 	const struct planned_pool *pool =
 		LIST_FIND(&u->plan->pools, name, u->row->logical_pool);
-	cleanup_strlist struct strlist seen = {0};
+	cleanup_strlist struct strlist seen = {};
 
 	strlist_add_all(&seen, &u->row->addresses);
 	for (size_t i = 0; pool && i < pool->parents.n; i++)
@@ -123,7 +123,7 @@ void new_defaults_describe(const struct updated_row *u, struct strlist *to)
 {
 	const struct pool *pool = pool_of_row(&u->config->spec, u->row);
 	struct alloc_row after = *u->row;
-	struct device_config followed = {0};
+	struct device_config followed = {};
 	struct err ignored;
 
 	if (!pool)

@@ -90,7 +90,7 @@ static struct tried_example try_example(
 	struct planners *p, const char *pool, const struct alloc_row *row)
 {
 	const struct example_node node = planners_node(p);
-	struct tried_example tried = {0};
+	struct tried_example tried = {};
 	struct example_pod *example;
 
 	if (row)
@@ -177,7 +177,7 @@ struct pool_lacks {
 
 static struct pool_lacks find_lacks(const struct planners *p, const struct pool_planning *x)
 {
-	struct pool_lacks found = {0};
+	struct pool_lacks found = {};
 
 	ARRAY_FOR_EACH (const struct planner, each, p->v, p->n)
 		LIST_FOR_EACH (const struct lack, lack, &each->report.lacks) {
@@ -284,7 +284,7 @@ static void compare_pool(const struct node_planning *n, const struct pool_planni
 	const json_t *before = json_find_by(json_object_get(n->before, list), "name", name);
 	json_auto_t *of_old_statd =
 		!before && x->network && x->to->settings ? packed_open(x->to->settings) : NULL;
-	cleanup_strlist struct strlist changed = {0};
+	cleanup_strlist struct strlist changed = {};
 	struct planned_pool *to = x->to;
 
 	fields_of_pool_compare(before ? before : of_old_statd,
@@ -539,7 +539,7 @@ static void plan_running_pods(struct node_planning *n)
 		.present_driver_name = n->present.status.driver_name,
 		.cluster_id = cluster_id ? cluster_id : "unknown"};
 	json_auto_t *answers = json_object();
-	struct rebooted_claims claims = {0};
+	struct rebooted_claims claims = {};
 
 	reboot_play(&node, &n->present.rows, &claims);
 	LIST_FOR_EACH (struct rebooted_claim, claim, &claims) {
@@ -582,7 +582,7 @@ static void plan_all(struct node_planning *n)
 	const struct pool_list *pools = &n->planners.config->spec.pools;
 	cleanup_free struct pool_planning *each_pool =
 		xcalloc(pools->pools.n + 1, sizeof(*each_pool));
-	cleanup_strlist struct strlist sections = {0};
+	cleanup_strlist struct strlist sections = {};
 
 	n->before = n->present.config.spec ? json_incref(n->present.config.spec)
 					   : default_settings();

@@ -178,7 +178,7 @@ static void print_last_line(const struct plan_report *report)
 	static const char next[] =
 		"Nothing was changed. After the change, run the command 'test', which sends real packets.";
 	const enum check_result result = plan_report_result(report);
-	cleanup_strlist struct strlist unsure = {0};
+	cleanup_strlist struct strlist unsure = {};
 	cleanup_free char *names = NULL;
 
 	LIST_FOR_EACH (const struct plan_subject, s, &report->subjects)

@@ -56,7 +56,7 @@ static struct plan_subject *subject_named(struct plan_report *report, const char
 
 void plan_report_init(struct plan_report *report, const json_t *before, const json_t *after)
 {
-	*report = (struct plan_report){0};
+	*report = (struct plan_report){};
 	JSON_FOR_EACH (entry, after)
 		subject_named(report, text_at(entry, "name"))->stays = true;
 	JSON_FOR_EACH (entry, before)
@@ -84,7 +84,7 @@ void plan_report_fini(struct plan_report *report)
 	free(report->subjects.v);
 	findings_fini(&report->requirements);
 	findings_fini(&report->findings);
-	*report = (struct plan_report){0};
+	*report = (struct plan_report){};
 }
 
 void plan_report_stop_pod(

@@ -45,7 +45,7 @@ static void on_restored(
  * to restore its share would change the adapter. */
 static void send_allocations(struct planner *each)
 {
-	struct alloc_list list = {0};
+	struct alloc_list list = {};
 
 	LIST_FOR_EACH (const struct alloc_row, row, &each->all->present->rows.allocations) {
 		const bool is_attached = row->state.v == STATE_ATTACHED;
@@ -111,7 +111,7 @@ static void serve_devices(
 		rec_copy(&rec_device_list, &each->report, &report);
 		each->is_ready = true;
 	}
-	rpc_reply(call, &(struct empty){0}, NULL);
+	rpc_reply(call, &(struct empty){}, NULL);
 }
 
 static void ignore_news(void *ctx UNUSED, struct rpc_call *call UNUSED,
@@ -174,8 +174,8 @@ static int spawn_planner(struct planners *p, const struct manager_type *manager,
 {
 	struct planner *each = &p->v[p->n++];
 	uv_stdio_container_t stdio[] = {
-		{UV_IGNORE, {0}}, {UV_IGNORE, {0}}, {UV_INHERIT_FD, {.fd = STDERR_FILENO}}};
-	cleanup_strlist struct strlist argv = {0};
+		{UV_IGNORE, {}}, {UV_IGNORE, {}}, {UV_INHERIT_FD, {.fd = STDERR_FILENO}}};
+	cleanup_strlist struct strlist argv = {};
 	cleanup_free char *path = NULL;
 	char *no_environment[] = {NULL};
 	int rc;
@@ -218,7 +218,7 @@ static void borrow_devices(struct planners *p, const struct manager_type *manage
 	const json_t *before = json_at(
 			     p->present->config.spec, "deviceManagerConfigs", manager->section),
 		     *after = json_at(settings, "deviceManagerConfigs", manager->section);
-	struct device_list list = {0};
+	struct device_list list = {};
 
 	LIST_FOR_EACH (const struct device_row, row, &p->present->rows.devices)
 		if (row->device && manager_type_parse(row->manager) == manager)
@@ -300,7 +300,7 @@ int planners_start(struct planners *p, struct err *err)
 {
 	char directory[] = "/tmp/netclaim-plan.XXXXXX";
 	cleanup_free char *path = NULL;
-	struct flaws flaws = {0};
+	struct flaws flaws = {};
 	int fd, rc = -1;
 
 	tables_init(&p->tables);

@@ -11,7 +11,7 @@
 
 int present_node_read(struct statctl *s, struct present_node *ret, struct err *err)
 {
-	if (statctl_call(s, API_TABLE_LIST, &(struct table_list){0}, &ret->rows, err) < 0)
+	if (statctl_call(s, API_TABLE_LIST, &(struct table_list){}, &ret->rows, err) < 0)
 		return statctl_is_away(err) ? 0 : -1;
 	ret->has_statd = true;
 	if (statctl_call(s, API_POOLS, NULL, &ret->pools, err) < 0 ||
@@ -34,7 +34,7 @@ static struct rec_bool nri_is_connected(const struct status_result *status)
 	const struct status_peer *hook = LIST_FIND(&status->peers, role, "nrihookd");
 
 	if (!hook || !status->ready.v || status->standalone.v)
-		return (struct rec_bool){0};
+		return (struct rec_bool){};
 	return (struct rec_bool){
 		str_equal(hook->state, "registered") || str_equal(hook->state, "draining"),
 		true};
@@ -45,7 +45,7 @@ static struct rec_bool nri_is_connected(const struct status_result *status)
 static int add_addresses_of_link(
 	struct nl *nl, int ifindex, struct strlist *to, struct err *err)
 {
-	cleanup_address_list struct address_list all = {0};
+	cleanup_address_list struct address_list all = {};
 
 	if (nl_address_list_all(nl, ifindex, &all, err) < 0)
 		return -1;
@@ -63,7 +63,7 @@ static void add_next_hop(void *set, const struct node_address *address)
 
 static int list_next_hops(struct nl *nl, struct strlist *to, struct err *err)
 {
-	cleanup_ip_set struct ip_set hops = {0};
+	cleanup_ip_set struct ip_set hops = {};
 
 	if (node_addresses_list(nl, add_next_hop, &hops, err) < 0)
 		return err_wrap(err, "listing the node's next hops");
@@ -84,8 +84,8 @@ int present_node_describe(const struct statctl *s, const struct present_node *no
 	const char *last_slash = strrchr(s->runtime_dir, '/');
 	cleanup_free char *nri = xasprintf("%.*s/nri/nri.sock",
 		last_slash ? (int)(last_slash - s->runtime_dir) : 0, s->runtime_dir);
-	cleanup_link_list struct link_list links = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_list struct link_list links = {};
+	cleanup_nl struct nl nl = {};
 
 	to->has_statd = (struct rec_bool){node->has_statd, true};
 	to->has_nri_socket = (struct rec_bool){access(nri, F_OK) == 0, true};
@@ -103,8 +103,8 @@ int present_node_describe(const struct statctl *s, const struct present_node *no
 
 void present_parent_describe(struct planned_parent *parent)
 {
-	cleanup_link_info struct link_info link = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_info struct link_info link = {};
+	cleanup_nl struct nl nl = {};
 	struct err err;
 	int uplink = 0;
 

@@ -173,7 +173,7 @@ static void add_ordinals(
 	const struct address_pool *pool =
 		pod->address_pool ? address_pool_find(pools, pod->address_pool) : NULL;
 	const char *only_node = pool && pool->node_local.v ? node->name : NULL;
-	cleanup_ip_set struct ip_set reserved = {0};
+	cleanup_ip_set struct ip_set reserved = {};
 	struct ip ip;
 
 	address_pools_add_reserved(pools, pod->address_space, &reserved);
@@ -190,7 +190,7 @@ static void add_ordinals(
 void range_plan_add_node(
 	struct range_plan *plan, struct plan_report *report, const struct planned_node *node)
 {
-	cleanup_ip_set struct ip_set next_hops = {0};
+	cleanup_ip_set struct ip_set next_hops = {};
 
 	if (!node->config)
 		return;
@@ -263,8 +263,7 @@ static void judge_size(const struct range_plan *plan, struct plan_report *report
 	cleanup_ip_set struct ip_set without_hosts =
 		ip_set_without(&supply->ranges, &plan->hosts);
 	cleanup_ip_set struct ip_set usable = ip_set_without(&without_hosts, &plan->next_hops);
-	cleanup_ip_set struct ip_set left = ip_set_in_space(&usable, supply->space),
-				     given = {0};
+	cleanup_ip_set struct ip_set left = ip_set_in_space(&usable, supply->space), given = {};
 	const uint64_t n_usable = ip_set_count(&usable);
 	char text[IP_TEXT_SIZE];
 
@@ -334,7 +333,7 @@ static bool add_in_order(const struct range_plan *plan, const char *pod,
 static void judge_ordinals(
 	const struct range_plan *plan, struct plan_report *report, const char *pool)
 {
-	cleanup_strlist struct strlist waiting = {0}, order = {0};
+	cleanup_strlist struct strlist waiting = {}, order = {};
 	cleanup_buf struct buf text = BUF_INIT;
 	char address[IP_TEXT_SIZE];
 	bool has_order = true;
@@ -368,7 +367,7 @@ static void judge_ordinals(
 
 void range_plan_judge(struct range_plan *plan, struct plan_report *report)
 {
-	cleanup_ip_set struct ip_set taken = {0};
+	cleanup_ip_set struct ip_set taken = {};
 
 	ip_set_sort(&plan->hosts);
 	ip_set_sort(&plan->pod_cidrs);

@@ -56,7 +56,7 @@ static bool is_refused(const struct rebooted_claim *claim)
 
 static struct alloc_row *add_copy(struct claim_rows *to, const struct alloc_row *row)
 {
-	LIST_ADD(to, (struct alloc_row){0});
+	LIST_ADD(to, (struct alloc_row){});
 	rec_copy(&rec_alloc_row, &to->v[to->n - 1], row);
 	return &to->v[to->n - 1];
 }
@@ -351,7 +351,7 @@ static void keep_row(const struct reboot *r, struct rebooted_claim *claim,
 
 static void make_rows(struct reboot *r, struct rebooted_claim *claim, const struct attempt *a)
 {
-	cleanup_strlist struct strlist given = {0};
+	cleanup_strlist struct strlist given = {};
 	struct err err;
 
 	claim->after.n = a->plan.n_items;
@@ -374,8 +374,8 @@ static void make_rows(struct reboot *r, struct rebooted_claim *claim, const stru
 
 static void prepare_claim(struct reboot *r, struct rebooted_claim *claim)
 {
-	struct claim_rows rows = {0};
-	struct attempt a = {0};
+	struct claim_rows rows = {};
+	struct attempt a = {};
 
 	LIST_FOR_EACH (const struct alloc_row, row, &claim->before) {
 		struct alloc_row *copy = add_copy(&rows, row);

@@ -42,7 +42,7 @@ static const struct field_trial pool_trials[] = {
 	BY_NONE("only a DHCP server can show that it gives an address",
 		" dhcp dhcpHostName dhcpClientID "),
 	BY_NONE("plan does not run IPAM plugins", " ipam "),
-	{0},
+	{},
 };
 
 /* The trials of single parameters. For all others, trial_of_parameter() chooses one by the parameter's scope. */
@@ -53,7 +53,7 @@ static const struct field_trial parameter_trials[] = {
 	BY_LINK(" ingress egress "),
 	BY_NONE("only the network can show that it gives an address",
 		" interface.dhcp interface.addressing "),
-	{0},
+	{},
 };
 
 static const struct field_trial iface_trials[] = {
@@ -61,13 +61,13 @@ static const struct field_trial iface_trials[] = {
 		" enabled nics onlyIfaces sysBusPCIDevPath ifaces.parentIfName ifaces.group ifaces.vlan "
 		"ifaces.count ifaces.type ifaces.mode ifaces.shared ifaces.bandwidth ifaces.hostAccess "
 		"ifaces.ifName ifaces.vfCount ifaces.anyCount ifaces.bringUp "),
-	{0},
+	{},
 };
 
 static const struct field_trial spec_trials[] = {
 	BY_CLAIMS(" driverName clusterID deviceTaints sharedNetworks "),
 	BY_NO_PODS(" deviceAttributes multusAttributes multusAnnotation "),
-	{0},
+	{},
 };
 
 static struct field_trial find_trial(const struct field_trial *table, const char *field)
@@ -174,13 +174,13 @@ static void add_change(const struct comparison *c, const char *prefix, const cha
 static void compare_parameters(
 	const struct comparison *c, const json_t *before, const json_t *after)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	list_differences(before, after, &names);
 	for (size_t i = 0; i < names.n; i++) {
 		const json_t *a = json_object_get(before, names.v[i]),
 			     *b = json_object_get(after, names.v[i]);
-		cleanup_strlist struct strlist inner = {0};
+		cleanup_strlist struct strlist inner = {};
 
 		list_differences(a, b, &inner);
 		if (inner.n == 0)
@@ -199,7 +199,7 @@ static void compare_parameters(
 static void compare_entry(const struct comparison *c, const char *prefix, const json_t *before,
 	const json_t *after)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	list_differences(before, after, &names);
 	for (size_t i = 0; i < names.n; i++) {
@@ -240,12 +240,12 @@ static void compare_section(const struct comparison *c, const char *section,
 	const json_t *before, const json_t *after)
 {
 	cleanup_free char *prefix = xasprintf("deviceManagerConfigs.%s.", section);
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	list_differences(before, after, &names);
 	strlist_remove(&names, "ifaces");
 	JSON_FOR_EACH (iface, json_object_get(after, "ifaces")) {
-		cleanup_strlist struct strlist inner = {0};
+		cleanup_strlist struct strlist inner = {};
 
 		list_differences(
 			find_iface(json_object_get(before, "ifaces"), iface), iface, &inner);
@@ -295,7 +295,7 @@ void fields_of_spec_compare(const json_t *before, const json_t *after,
 {
 	const struct comparison c = {.trials = TRIAL_CLAIMS | (has_pods ? 0 : TRIAL_NO_PODS),
 		.unchecked = unchecked};
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 
 	list_differences(before, after, &names);
 	for (size_t i = 0; i < names.n; i++) {

@@ -121,7 +121,7 @@ static void add_row_without_pod(const struct tested_network *network,
 static void judge_lacking_group(
 	struct tested_network *network, struct lacking_nodes *group, struct test_rows *to)
 {
-	cleanup_strlist struct strlist failing = {0}, others = {0};
+	cleanup_strlist struct strlist failing = {}, others = {};
 	cleanup_free char *why = xasprintf("%s: %s",
 		group->is_lost ? "the network was lost by a change"
 			       : "running pods use the network, but the node lacks it",
@@ -145,7 +145,7 @@ static void judge_named_node(
 {
 	const struct tested_node *node =
 		t->choice->node ? test_sample_find_node(t, t->choice->node) : NULL;
-	cleanup_strlist struct strlist named = {0};
+	cleanup_strlist struct strlist named = {};
 
 	if (!node || strlist_has(&node->pools, network->name) ||
 		strlist_has(&network->stranded, node->name))
@@ -231,7 +231,7 @@ static void add_trial(const struct test_sample *t, struct wave *w,
 /* Asks the pods whose request is not NULL, and frees the requests. */
 static void ask_pods(struct wave *w, json_t **requests)
 {
-	struct own_pod *pods[MAX_OWN_PODS] = {0};
+	struct own_pod *pods[MAX_OWN_PODS] = {};
 
 	for (size_t i = 0; i < w->n; i++)
 		pods[i] = &w->trials[i].pod;
@@ -239,7 +239,7 @@ static void ask_pods(struct wave *w, json_t **requests)
 	for (size_t i = 0; i < w->n; i++) {
 		struct trial *trial = &w->trials[i];
 		json_auto_t *answer = take_ptr(trial->pod.answer);
-		struct probed_link link = {0},
+		struct probed_link link = {},
 				   *kept = trial->peer ? &trial->to_peer : &trial->link;
 		struct err err;
 
@@ -261,7 +261,7 @@ static void ask_pods(struct wave *w, json_t **requests)
 /* The large packets go to the pod's peer, or else to a router that answers pings. Returns NULL if there is neither. */
 static json_t *request_large_packets(struct wave *w, size_t at)
 {
-	struct probe_request request = {0};
+	struct probe_request request = {};
 	json_t *tree = NULL;
 
 	trial_choose_peer(w->trials, w->n, at, &request.peers);
@@ -277,7 +277,7 @@ static json_t *request_large_packets(struct wave *w, size_t at)
 static void send_packets(struct wave *w)
 {
 	struct own_pod *pods[MAX_OWN_PODS];
-	json_t *requests[MAX_OWN_PODS] = {0};
+	json_t *requests[MAX_OWN_PODS] = {};
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
@@ -313,7 +313,7 @@ static struct asked_node *node_of_wave(struct wave *w, const char *name)
 
 static void run_wave(const struct test_sample *t, struct wave *w, struct test_rows *to)
 {
-	cleanup_strlist struct strlist networks = {0};
+	cleanup_strlist struct strlist networks = {};
 	cleanup_free char *names = NULL;
 
 	for (size_t i = 0; i < w->networks.n; i++)

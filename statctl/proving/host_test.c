@@ -102,7 +102,7 @@ static void test_pool(struct statctl *s, const struct test_choice *choice, const
 									: INT64_MAX,
 		.takes_last_device = choice->takes_last_device,
 		.namespace = RUN_NAMESPACE};
-	struct node_view view = {0};
+	struct node_view view = {};
 	struct trial trial;
 
 	trial_init(&trial, pool->name, node, pool, RUN_NAMESPACE);
@@ -121,7 +121,7 @@ static void test_pool(struct statctl *s, const struct test_choice *choice, const
 static int test_pools(struct statctl *s, const struct test_choice *choice, const char *node,
 	const struct pools_result *pools, struct test_rows *ret, struct err *err)
 {
-	cleanup_strlist struct strlist networks = {0};
+	cleanup_strlist struct strlist networks = {};
 
 	LIST_FOR_EACH (const struct pool_status, pool, &pools->pools)
 		if (pool->settings)
@@ -137,8 +137,8 @@ static int test_pools(struct statctl *s, const struct test_choice *choice, const
 int host_test(struct statctl *s, const struct test_choice *choice, struct test_rows *ret,
 	struct err *err)
 {
-	struct status_result status = {0};
-	struct pools_result pools = {0};
+	struct status_result status = {};
+	struct pools_result pools = {};
 	int rc = -1;
 
 	if (statctl_call(s, API_STATUS, NULL, &status, err) < 0)

@@ -60,7 +60,7 @@ static void ping_router(
 	const struct node_addresses *own, const char *address, struct probed_hosts *to)
 {
 	struct pinging p = {.host = ip_prefix_from(address), .may_be_raw = true};
-	struct probed_host router = {0};
+	struct probed_host router = {};
 	struct err refused;
 
 	if (!is_near_node(own, &p.host) || to->n == MAX_PROBED_HOSTS)
@@ -106,9 +106,9 @@ static void view_pods(
 {
 	cleanup_free struct diagnose_request *requests = xcalloc(n, sizeof(*requests));
 	cleanup_free struct link_findings *found = xcalloc(n, sizeof(*found));
-	struct node_addresses own = {0};
-	const void *sent[MAX_OWN_PODS] = {0};
-	void *results[MAX_OWN_PODS] = {0};
+	struct node_addresses own = {};
+	const void *sent[MAX_OWN_PODS] = {};
+	void *results[MAX_OWN_PODS] = {};
 	struct err ignored;
 
 	for (size_t i = 0; i < n; i++) {
@@ -132,7 +132,7 @@ void node_view_make(struct statctl *s, const char *pod_prefix, struct node_view 
 {
 	const struct table_list allocations = {.table = TABLE_ALLOCATIONS};
 	const struct alloc_row *chosen[MAX_OWN_PODS];
-	struct table_list_result rows = {0};
+	struct table_list_result rows = {};
 	struct err ignored;
 	size_t n = 0;
 

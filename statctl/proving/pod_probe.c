@@ -55,7 +55,7 @@ static int probe_host(struct nl *nl, const struct link_info *link, const char *a
 {
 	const uint64_t end_ms = now_ms() + CONFIRM_MS;
 	struct pinging p = {.host = ip_prefix_from(address), .ifindex = link->ifindex};
-	struct neighbor_entry entry = {0};
+	struct neighbor_entry entry = {};
 	struct probed_host host = {.is_neighbor.set = true, .answers.set = true};
 	struct err ignored;
 
@@ -108,7 +108,7 @@ static void await_link(struct nl *nl)
 	bool is_late = false;
 
 	for (;;) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		const uint64_t waited_ms = now_ms() - began_ms;
 		struct err none;
 		const bool exists = nl_link_find(nl, is_claimed_link, NULL, &link, &none) == 0;
@@ -129,7 +129,7 @@ static void await_link(struct nl *nl)
 /* The routes for answers to other subnets are in tables of their own, and may be the only ones with a router. */
 static int list_routers(struct nl *nl, int ifindex, struct strlist *to, struct err *err)
 {
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_route_list struct route_list routes = {};
 
 	if (nl_route_find(nl, &(struct route_filter){.family = AF_INET, .ifindex = ifindex},
 		    &routes, err) < 0)
@@ -145,7 +145,7 @@ static int list_routers(struct nl *nl, int ifindex, struct strlist *to, struct e
 static int describe_link(
 	struct nl *nl, const struct link_info *link, struct probed_link *ret, struct err *err)
 {
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 
 	if (nl_address_list_all(nl, link->ifindex, &addresses, err) < 0)
 		return -1;
@@ -163,7 +163,7 @@ static int probe_link(struct nl *nl, const struct link_info *link,
 	const struct probe_request *request, struct probed_link *ret, struct err *err)
 {
 	const bool has_peers = request->peers.n > 0;
-	cleanup_strlist struct strlist routers = {0};
+	cleanup_strlist struct strlist routers = {};
 	const struct strlist *hosts = has_peers ? &request->peers : &routers;
 
 	if (describe_link(nl, link, ret, err) < 0)
@@ -180,8 +180,8 @@ static int probe_link(struct nl *nl, const struct link_info *link,
 
 int pod_probe(const struct probe_request *request, struct probed_link *ret, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
-	cleanup_nl struct nl nl = {0};
+	cleanup_link_list struct link_list links = {};
+	cleanup_nl struct nl nl = {};
 
 	if (nl_init(&nl, -1, err) < 0)
 		return -1;

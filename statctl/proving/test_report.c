@@ -51,7 +51,7 @@ static void put_counts(const struct test_rows *rows, struct buf *out)
 
 char *test_report_last_line(const struct test_rows *rows, bool is_cluster)
 {
-	cleanup_strlist struct strlist answered = {0}, silent = {0};
+	cleanup_strlist struct strlist answered = {}, silent = {};
 	cleanup_free char *names = NULL;
 	struct buf line = BUF_INIT;
 

@@ -190,7 +190,7 @@ static int check_choice(const struct test_sample *t, struct err *err)
 {
 	const char *name = t->choice->node;
 	const struct tested_node *node = name ? test_sample_find_node(t, name) : NULL;
-	cleanup_strlist struct strlist known = {0};
+	cleanup_strlist struct strlist known = {};
 
 	if (name && (!node || !node->driver))
 		return err_set(err, ERR_NOT_FOUND,

@@ -189,7 +189,7 @@ static struct test_check check_one_router(
 /* A network may be meant for its pods alone, so the lack of a router is no failure. */
 static struct test_check check_router(const struct trial *t)
 {
-	struct test_check worst = {0};
+	struct test_check worst = {};
 
 	if (trial_lacks_carrier(t))
 		return check_with_cures(CHECK_BAD, "no carrier", SILENCE_BIT(SILENCE_CABLE),
@@ -247,7 +247,7 @@ static struct test_check check_one_peer(const struct trial *t, const struct prob
 
 static struct test_check check_peer(const struct trial *t)
 {
-	struct test_check worst = {0};
+	struct test_check worst = {};
 
 	if (trial_lacks_carrier(t))
 		return plain_check(CHECK_NOT_MADE, "-", NULL);
@@ -327,5 +327,5 @@ void test_rows_fini(struct test_rows *rows)
 		free(row->node);
 	}
 	free(rows->v);
-	*rows = (struct test_rows){0};
+	*rows = (struct test_rows){};
 }

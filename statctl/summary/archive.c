@@ -21,7 +21,7 @@
 static void put_entry(const char *path, char type, const char *data, size_t len)
 {
 	static const char padding[BLOCK];
-	char header[BLOCK] = {0};
+	char header[BLOCK] = {};
 	unsigned sum = 0;
 
 	memcpy(header, path, strnlen(path, MAX_PATH_IN_HEADER));
@@ -320,7 +320,7 @@ int archive_of_host(struct statctl *s, struct err *err)
 		cleanup_free void *result = xcalloc(1, info->result->size);
 
 		if (statctl_call(s, methods[i],
-			    methods[i] == API_TABLE_LIST ? &(struct table_list){0} : NULL,
+			    methods[i] == API_TABLE_LIST ? &(struct table_list){} : NULL,
 			    result, err) < 0)
 			return -1;
 		put_tree(name, rec_encode(info->result, result));

@@ -150,7 +150,7 @@ static struct summary_part judge_node_configs(
 struct summary_parts judge_rollouts(const struct cluster_facts *facts)
 {
 	const bool is_by_nodes = needs_node_configs(facts);
-	struct summary_parts parts = {0};
+	struct summary_parts parts = {};
 	struct summary_part of_nodes;
 
 	if (!facts->cluster_configs.is_read)

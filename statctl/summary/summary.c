@@ -197,7 +197,7 @@ static void read_node_config(void *ctx, const json_t *config)
 static void add_network(
 	struct summary *summary, const json_t *status, json_t *health, bool is_complete)
 {
-	struct rec_int n_free = {0};
+	struct rec_int n_free = {};
 
 	JSON_FOR_EACH (family, json_object_get(status, "addresses")) {
 		const int64_t n = json_integer_value(json_object_get(family, "free"));
@@ -236,7 +236,7 @@ static void add_networks_of_operator(
 static void add_networks_of_nodes(struct summary *summary, const struct reading *r)
 {
 	JSON_FOR_EACH_MEMBER (name, network, r->networks) {
-		struct network_facts facts = {0};
+		struct network_facts facts = {};
 
 		JSON_FOR_EACH_MEMBER (node, of_node, r->failures) {
 			network_facts_add_failure(&facts, node, json_object_get(of_node, name));
@@ -269,7 +269,7 @@ static RECORD(rec_summary_pods, struct summary_pods, "pods", NULL, "the pods of 
 
 static struct summary_pods ask_for_pods(void)
 {
-	struct summary_pods pods = {0};
+	struct summary_pods pods = {};
 	json_auto_t *reply = NULL;
 	struct err err;
 

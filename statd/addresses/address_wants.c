@@ -113,5 +113,5 @@ void address_wants_fini(struct address_wants *wants)
 	while (wants->n > 0)
 		remove_want(wants, wants->n - 1);
 	free(wants->v);
-	*wants = (struct address_wants){0};
+	*wants = (struct address_wants){};
 }

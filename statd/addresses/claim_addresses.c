@@ -159,7 +159,7 @@ static char *freed_address(const struct address_range *range, const struct ip_se
 {
 	cleanup_ip_set struct ip_set unused = address_range_set(range);
 	char text[IP_TEXT_SIZE];
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	ip_set_remove(&unused, excluded);
 	if (owner ? !freed_find_own(freed, owner, &unused, &ip) : !freed_find_oldest(freed, &unused, &ip))
@@ -171,7 +171,7 @@ static char *freed_address(const struct address_range *range, const struct ip_se
  * that were freed come last, because their owners may return. */
 static char *next_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded, struct address_turns *turns)
 {
-	cleanup_ip_set struct ip_set not_new = {0};
+	cleanup_ip_set struct ip_set not_new = {};
 
 	freed_list(&turns->freed, &not_new);
 	ip_set_add(&not_new, excluded);
@@ -196,9 +196,9 @@ static char *next_address(const struct address_pool *pool, bool v6, const struct
 static char *remembered_address(const struct address_pool *pool, bool v6, const struct ip_set *excluded,
 	const struct address_owner *owner, const struct remembered *remembered)
 {
-	cleanup_ip_set struct ip_set unused = {0};
+	cleanup_ip_set struct ip_set unused = {};
 	char text[IP_TEXT_SIZE];
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	if (remembered->entries.n == 0 || (owner && !str_equal(owner->namespace, RUN_NAMESPACE)))
 		return NULL;
@@ -225,7 +225,7 @@ static char *remembered_address(const struct address_pool *pool, bool v6, const 
 static char *choose_address(const struct address_pool *pool, bool v6, const struct ip_set *in_use,
 	const struct address_owner *owner, struct address_turns *turns)
 {
-	cleanup_ip_set struct ip_set avoided = {0}, spared = {0};
+	cleanup_ip_set struct ip_set avoided = {}, spared = {};
 	char *address = NULL;
 
 	ip_set_add(&avoided, in_use);
@@ -274,7 +274,7 @@ static bool has_address_spaces(const struct address_pool_list *pools)
 /* See list_in_use(). */
 static void block_addresses_of_pod(const struct pool_request *r)
 {
-	cleanup_ip_set struct ip_set of_pod = {0};
+	cleanup_ip_set struct ip_set of_pod = {};
 
 	if (!has_address_spaces(r->pools))
 		return;
@@ -289,7 +289,7 @@ static void block_addresses_of_pod(const struct pool_request *r)
 static const struct alloc_row *find_holder(const struct pool_request *r, struct ip ip)
 {
 	FOR_EACH_ALLOC_ROW (row, r->tables) {
-		cleanup_ip_set struct ip_set held = {0};
+		cleanup_ip_set struct ip_set held = {};
 
 		add_addresses(&held, row->config);
 		ip_set_sort(&held);
@@ -340,7 +340,7 @@ static int take_by_ordinal(
 	cleanup_free char *address = NULL;
 	const struct alloc_row *holder;
 	int64_t ordinal = 0;
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	(void)pod_name_ordinal(pod_name, &ordinal);
 	address = address_range_at(range, (uint64_t)ordinal);
@@ -445,7 +445,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 	const struct address_source source = address_source_of(pools, use->network, config);
 	const struct address_pool *pool = source.pool;
 	struct pool_request request = {.pools = pools, .pool = pool, .use = use, .tables = tables, .turns = turns};
-	cleanup_strlist struct strlist taken = {0};
+	cleanup_strlist struct strlist taken = {};
 	int rc;
 
 	if (!name && config_interface(config)->addressing.v == ADDRESSING_DHCP)
@@ -487,7 +487,7 @@ static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tr
 	const struct taken_addresses *taken, uint64_t search_ms, struct err *err)
 {
 	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = ip_set_of_family(&all, rec_ip_is_v6(tried));
-	cleanup_ip_set struct ip_set node = {0}, of_pods = {0}, of_node = {0};
+	cleanup_ip_set struct ip_set node = {}, of_pods = {}, of_node = {};
 	cleanup_free char *answers = NULL, *needed = NULL;
 	char first[IP_TEXT_SIZE];
 	struct ip_span own = {ip_of(&tried->prefix), ip_of(&tried->prefix)};
@@ -518,8 +518,8 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 	const struct address_source source = address_source_of(pools, swap->network, config);
 	const struct address_pool *pool = source.pool;
 	struct rec_ip **address = &config->interface->addresses.v[swap->at].address;
-	cleanup_ip_set struct ip_set of_rows = {0}, in_use = {0};
-	struct strlist none = {0};
+	cleanup_ip_set struct ip_set of_rows = {}, in_use = {};
+	struct strlist none = {};
 	cleanup_free char *other = NULL;
 
 	list_in_use(pools, tables, &(struct address_use){.owner.pod_uid = swap->pod_uid, .given = &none}, config, &of_rows);
@@ -544,7 +544,7 @@ int claim_replace_address(const struct address_pool_list *pools, const struct ta
 
 struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const struct tables *tables)
 {
-	struct ip_set all = {0};
+	struct ip_set all = {};
 
 	FOR_EACH_ALLOC_ROW (row, tables) {
 		const char *name = config_interface(row->config)->address_pool;
@@ -563,7 +563,7 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 void claim_add_skipped(const struct address_pool_list *pools, const struct taken_addresses *taken, struct ip_set *to)
 {
 	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools) {
-		cleanup_ip_set struct ip_set ranges = address_pool_set(pool), all = {0}, skipped = {0};
+		cleanup_ip_set struct ip_set ranges = address_pool_set(pool), all = {}, skipped = {};
 
 		ip_set_add(&all, &taken->gateways);
 		taken_add_node(taken, &all);
@@ -576,12 +576,12 @@ void claim_add_skipped(const struct address_pool_list *pools, const struct taken
 
 int64_t claim_count_free(const struct address_pool *pool, const struct tables *tables, const struct taken_addresses *taken)
 {
-	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), used = {0};
+	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), used = {};
 	uint64_t fewest = ranges.n > 0 ? INT32_MAX : 0;
 
 	FOR_EACH_ALLOC_ROW (row, tables)
 		add_addresses(&used, row->config);
-	add_gateways(&used, &(struct address_source){.pool = pool}, &(struct device_config){0});
+	add_gateways(&used, &(struct address_source){.pool = pool}, &(struct device_config){});
 	taken_add_node(taken, &used);
 	taken_add_answers(taken, pool->address_space, TAKEN_SKIP_MS, &used);
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {

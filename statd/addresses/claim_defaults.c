@@ -42,7 +42,7 @@ int defaults_read(const struct pool *pool, const struct device_config *config,
 		config_is_member(config) && !config_is_first_member(config);
 	const unsigned scopes =
 		SCOPE_MEMBER | (is_later_member ? 0 : SCOPE_LINK | SCOPE_NETWORK);
-	struct device_config all = {0};
+	struct device_config all = {};
 	struct bare_config selected;
 
 	if (!pool || !pool->parameters)
@@ -60,8 +60,8 @@ int defaults_read(const struct pool *pool, const struct device_config *config,
 int defaults_take(const struct pool *pool, const char *skipped, struct device_config *config,
 	struct err *err)
 {
-	cleanup_strlist struct strlist earlier = {0}, own = {0}, offered = {0};
-	struct device_config defaults = {0};
+	cleanup_strlist struct strlist earlier = {}, own = {}, offered = {};
+	struct device_config defaults = {};
 
 	if (defaults_read(pool, config, &defaults, err) < 0)
 		return -1;

@@ -245,7 +245,7 @@ static const char *find_router(const struct address_source *source,
 static void set_routers(const struct address_source *source, const struct strlist *gateways,
 	struct device_config *config)
 {
-	struct strlist routers = {0};
+	struct strlist routers = {};
 
 	for (int v6 = 0; v6 < 2; v6++) {
 		const char *router = is_outside_pool(source->pool, config, v6)
@@ -279,7 +279,7 @@ static bool has_route(const struct device_config *config, const struct route_opt
 
 static void add_route(struct device_config *to, const struct route_option *route)
 {
-	LIST_ADD(&to->routes, (struct route_option){0});
+	LIST_ADD(&to->routes, (struct route_option){});
 	rec_copy(&rec_route_option, &to->routes.v[to->routes.n - 1], route);
 	config_learnt(to)->routes = (struct rec_bool){true, true};
 }
@@ -310,7 +310,7 @@ static void take_written_routes(const struct address_pool *pool, struct device_c
 	drop_routes(config, false, false);
 	drop_routes(config, true, false);
 	if (config->learnt)
-		config->learnt->routes = (struct rec_bool){0};
+		config->learnt->routes = (struct rec_bool){};
 	for (size_t i = 0; pool && i < pool->routes.n; i++)
 		add_route(config, &pool->routes.v[i]);
 	if (pool && pool->routes.v && pool->routes.n == 0)
@@ -403,8 +403,8 @@ static void use_distant_gateway(const struct address_pool *pool,
 {
 	const struct ip_prefix gateway = ip_prefix_from(text);
 	const struct ip_prefix lan =
-		pool ? pool_subnet_of(pool, &gateway) : (struct ip_prefix){0};
-	struct device_config written = {0};
+		pool ? pool_subnet_of(pool, &gateway) : (struct ip_prefix){};
+	struct device_config written = {};
 
 	/* a route that covers the gateway must not stay on the link because another one has just got it */
 	rec_copy(&rec_device_config, &written, config);
@@ -581,7 +581,7 @@ static void add_discovery_routes(struct device_config *config)
 void routes_describe(const struct address_source *source, const struct device_config *before,
 	struct device_config *config)
 {
-	cleanup_strlist struct strlist gateways = {0};
+	cleanup_strlist struct strlist gateways = {};
 
 	if (config_driver(config)) /* the pod's program does the routing */
 		return;
@@ -633,7 +633,7 @@ void routes_describe_mtu(const struct address_result *offer, struct device_confi
 		(offer->mtu.v >= IPV6_MTU_MIN || !link_needs_ipv6(config)))
 		config_learnt(config)->mtu = offer->mtu;
 	else if (config->learnt)
-		config->learnt->mtu = (struct rec_int){0};
+		config->learnt->mtu = (struct rec_int){};
 }
 
 /* Whether the link gets addresses from a range, a DHCP server or a plugin, or has static ones. */

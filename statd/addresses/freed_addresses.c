@@ -8,7 +8,7 @@
 void freed_fini(struct freed_addresses *f)
 {
 	free(f->v);
-	*f = (struct freed_addresses){0};
+	*f = (struct freed_addresses){};
 }
 
 static uint64_t hash_names(const struct address_owner *owner, const char *a, const char *b)

@@ -37,7 +37,7 @@ static RECORD(rec_list, struct known_routers, "routers", NULL, "the list",
 void known_routers_fini(struct known_routers *list)
 {
 	rec_fini(&rec_list, list);
-	*list = (struct known_routers){0};
+	*list = (struct known_routers){};
 }
 
 static size_t index_of(const struct known_routers *list, const struct known_router *like)
@@ -91,7 +91,7 @@ bool known_routers_set(struct known_routers *list, const struct known_router *en
 		(at < list->entries.n && rec_equal(&rec_entry, &list->entries.v[at], entry)))
 		return false;
 	if (at == list->entries.n)
-		LIST_ADD(&list->entries, (struct known_router){0});
+		LIST_ADD(&list->entries, (struct known_router){});
 	rec_fini(&rec_entry, &list->entries.v[at]);
 	rec_copy(&rec_entry, &list->entries.v[at], entry);
 	return true;
@@ -135,7 +135,7 @@ void known_routers_keep(struct known_routers *list, const struct node_config_spe
 		const struct pool *pool = pool_find(&spec->pools, entry->pool);
 
 		if (pool && entry->is_mistake.v && !names_next_hop(spec, pool, entry->address))
-			entry->is_mistake = (struct rec_bool){0};
+			entry->is_mistake = (struct rec_bool){};
 		if (pool)
 			list->entries.v[n++] = *entry;
 		else
@@ -156,7 +156,7 @@ json_t *known_routers_encode(const struct known_routers *list)
 int known_routers_decode(struct known_routers *list, const json_t *array, struct err *err)
 {
 	json_auto_t *tree = json_pack("{sO*}", "routers", array);
-	cleanup_known_routers struct known_routers read = {0};
+	cleanup_known_routers struct known_routers read = {};
 
 	if (rec_decode(&rec_list, tree, REC_LENIENT, "", NULL, &read, err) < 0)
 		return -1;

@@ -18,7 +18,7 @@ static struct ip_prefix subnet_at(const struct address_pool *pool, size_t i)
 	if (i < n_without)
 		return ip_prefix_from(pool->without_part.v[i]);
 	range = range_at(pool, i - n_without);
-	return range ? range->subnet->prefix : (struct ip_prefix){0};
+	return range ? range->subnet->prefix : (struct ip_prefix){};
 }
 
 bool pool_has_family(const struct address_pool *pool, bool v6)
@@ -34,7 +34,7 @@ bool pool_has_family(const struct address_pool *pool, bool v6)
 struct ip_prefix pool_subnet_of(
 	const struct address_pool *pool, const struct ip_prefix *address)
 {
-	struct ip_prefix subnet, found = {0};
+	struct ip_prefix subnet, found = {};
 
 	for (size_t i = 0; (subnet = subnet_at(pool, i)).bits; i++)
 		if (ip_prefix_has(&subnet, address) &&

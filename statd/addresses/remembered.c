@@ -45,7 +45,7 @@ static RECORD(rec_remembered, struct remembered, "names", NULL, "the file",
 void remembered_fini(struct remembered *m)
 {
 	rec_fini(&rec_remembered, m);
-	*m = (struct remembered){0};
+	*m = (struct remembered){};
 }
 
 /* --- the file ----------------------------------------------------------------------------- */

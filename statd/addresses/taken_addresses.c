@@ -13,7 +13,7 @@ void taken_addresses_fini(struct taken_addresses *t)
 	ip_set_fini(&t->next_hops);
 	ip_set_fini(&t->gateways);
 	free(t->answers.v);
-	*t = (struct taken_addresses){0};
+	*t = (struct taken_addresses){};
 }
 
 /* --- the node ----------------------------------------------------------------------------- */
@@ -59,7 +59,7 @@ bool taken_is_given_again(struct taken_addresses *t, const char *address)
 /* The index in the ring, or TAKEN_MAX_AWAITED. */
 static size_t find_awaited(const struct taken_addresses *t, const char *address)
 {
-	struct ip ip = {0};
+	struct ip ip = {};
 	size_t i = 0;
 
 	(void)ip_parse(address, &ip);
@@ -89,7 +89,7 @@ bool taken_is_awaited(const struct taken_addresses *t, const char *address)
 void taken_add_living_node(
 	const struct taken_addresses *t, const char *space, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set answered = {0}, living = {0};
+	cleanup_ip_set struct ip_set answered = {}, living = {};
 
 	taken_add_answers(t, space, TAKEN_SKIP_MS, &answered);
 	living = ip_set_common(&answered, &t->next_hops);

@@ -60,7 +60,7 @@ static bool has_address(const struct alloc_row *row, struct ip ip)
 const struct alloc_row *row_find_rival(
 	const struct statd *s, const struct alloc_row *row, const char *address)
 {
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	(void)ip_parse(address, &ip);
 	TABLE_FOR_EACH (at, s->tables.allocations)

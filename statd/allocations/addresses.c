@@ -115,7 +115,7 @@ bool row_has_ordinal_address(const struct statd *s, const struct alloc_row *row)
 bool row_has_only_address(const struct statd *s, const struct alloc_row *row)
 {
 	const struct address_pool *pool = row_address_pool(s, row);
-	cleanup_ip_set struct ip_set all = pool ? address_pool_set(pool) : (struct ip_set){0};
+	cleanup_ip_set struct ip_set all = pool ? address_pool_set(pool) : (struct ip_set){};
 
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
 		cleanup_ip_set struct ip_set own = ip_set_of_family(&all, is_v6);
@@ -147,7 +147,7 @@ void addresses_keep(struct statd *s)
 {
 	struct rpc_conn *cni = peer_conn(&s->peers, PEER_IPAM_CNI),
 			*dhcp = peer_conn(&s->peers, PEER_IPAM_DHCP);
-	struct address_keep keep = {0};
+	struct address_keep keep = {};
 
 	/* a claim that cannot be read may have any, as long as this process runs: see audit.c */
 	if ((!cni && !dhcp) || s->has_unreadable)
@@ -184,8 +184,8 @@ struct ip_set row_lost_addresses(const struct statd *s, const struct alloc_row *
 {
 	const struct config_object *object = &s->cluster.object;
 	const struct address_pool *pool = row_address_pool(s, row);
-	cleanup_ip_set struct ip_set part = {0};
-	struct ip_set lost = {0};
+	cleanup_ip_set struct ip_set part = {};
+	struct ip_set lost = {};
 
 	if (!object->is_operators || !object->is_in_use_known || !address_pool_is_divided(pool))
 		return lost;

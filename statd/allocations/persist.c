@@ -51,7 +51,7 @@ static void watch_space(struct statd *s);
 static void on_space_due(struct retry *retry)
 {
 	struct statd *s = container_of(retry, struct statd, space_retry);
-	cleanup_strlist struct strlist uids = {0};
+	cleanup_strlist struct strlist uids = {};
 	struct err ignored;
 
 	strlist_add_all(&uids, &s->unrecorded);

@@ -48,7 +48,7 @@ static void load_row(struct alloc_row *row)
 		row_set_problem(row, "the driver ended while attaching or detaching it");
 	/* The pod may have started since, unless it needs an attach for that, which the record would show. */
 	if (!row_is_from_boot(row) || !row_needs_attach(row))
-		row->pod_absent = (struct rec_bool){0};
+		row->pod_absent = (struct rec_bool){};
 }
 
 /* Deletes an unfinished row for the same device, because a prepared one has precedence. */
@@ -235,7 +235,7 @@ static void remember_from_status(struct statd *s, const struct claim *claim)
 
 static void restore_claim(struct statd *s, const json_t *object)
 {
-	struct claim claim = {0};
+	struct claim claim = {};
 	struct err err;
 
 	if (claim_decode(object, &claim, &err) < 0) {

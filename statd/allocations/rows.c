@@ -169,7 +169,7 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state)
 	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);
 	(void)problem_set(row, PROBLEM_ALTERED, NULL);
-	row->is_cut_off = row->has_old_routes = (struct rec_bool){0};
+	row->is_cut_off = row->has_old_routes = (struct rec_bool){};
 	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 }
 
@@ -200,7 +200,7 @@ void row_set_prepared(struct alloc_row *row, const struct device *device)
 {
 	rec_fini(&rec_device, row->prepared);
 	rec_copy(&rec_device, row->prepared, device);
-	row->prepared->observe = (struct rec_bool){0};
+	row->prepared->observe = (struct rec_bool){};
 	free(row->prepared_device);
 	row->prepared_device = packed_copy(device->state);
 	if (row->state.v != STATE_RELEASING) /* that is the undo of a free which has failed */

@@ -284,7 +284,7 @@ static void add_failure_condition(json_t *to, const struct alloc_row *row, bool 
  * those of its parameters. The API refuses an address that is listed twice, and a link can have the same one for several peers. */
 static json_t *network_data(const struct alloc_row *row, const char *if_name)
 {
-	cleanup_strlist struct strlist all = {0};
+	cleanup_strlist struct strlist all = {};
 	const char *mac = row->mac;
 	json_t *ips;
 
@@ -428,7 +428,7 @@ static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 
 char *row_network(const struct alloc_row *row)
 {
-	struct prepared_device device = {0};
+	struct prepared_device device = {};
 	struct buf text = BUF_INIT;
 
 	network_of(row, &device);
@@ -519,7 +519,7 @@ void plan_result(const struct plan *plan, const struct tables *tables,
 
 void rows_result(const struct tables *tables, const char *claim_uid, struct claim_prepare_result *ret)
 {
-	*ret = (struct claim_prepare_result){0};
+	*ret = (struct claim_prepare_result){};
 	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_CLAIM, claim_uid) {
 		if (row_is_unfinished(row) || !row->request || !row->dra_pool)
 			continue;
@@ -566,7 +566,7 @@ static int check_restored(const struct claim_device_status *d, const struct clai
 static int restore_device(const struct claim *claim, const struct claim_device_status *d,
 	const struct node_config *config, struct alloc_row *ret, struct err *err)
 {
-	struct claim_data data = {0};
+	struct claim_data data = {};
 
 	if (!d->data)
 		return err_set(
@@ -603,7 +603,7 @@ static int restore_device(const struct claim *claim, const struct claim_device_s
 		ret->pod_name = xstrdup(claim->status->reserved_for.v[0].name);
 	for (size_t i = 0; !*ret->pod_uid && i < claim->status->reserved_for.n; i++)
 		strlist_add(&ret->pods, claim->status->reserved_for.v[i].uid);
-	data.consumed_capacity = (struct strmap){0};
+	data.consumed_capacity = (struct strmap){};
 	if (!ret->config)
 		ret->config = xcalloc(1, sizeof(*ret->config));
 	if (ret->config->learnt)
@@ -630,7 +630,7 @@ bool claim_restore(const struct claim *claim, const char *driver_name,
 	if (!claim->status)
 		return false;
 	LIST_FOR_EACH (const struct claim_device_status, d, &claim->status->devices) {
-		struct alloc_row row = {0};
+		struct alloc_row row = {};
 		struct err err;
 
 		if (strcmp(d->driver, driver_name) != 0 || strcmp(d->pool, config->node_name) != 0 ||

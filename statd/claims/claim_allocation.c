@@ -68,7 +68,7 @@ static int decode_result(struct plan *plan, const struct plan_rules *rules, cons
 	if (r->admin_access.v) {
 		plan_add_monitor(plan, r);
 		rec_fini(&rec_claim_result, r);
-		*item = (struct plan_item){0};
+		*item = (struct plan_item){};
 		plan->n_items--;
 	}
 	return 0;
@@ -176,7 +176,7 @@ static bool may_be_alternative(
 int allocation_check_requests(
 	const struct claim *claim, const struct strlist *requests, struct err *err)
 {
-	cleanup_strlist struct strlist known = {0};
+	cleanup_strlist struct strlist known = {};
 	cleanup_free char *names = NULL;
 
 	list_requests(claim, &known);
@@ -295,7 +295,7 @@ static int name_both(
 static int merge_source(const struct own_configs *configs, bool of_class, const char *request,
 	struct device_config *ret, struct err *err)
 {
-	struct device_config merged = {0};
+	struct device_config merged = {};
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < configs->n; i++) {
@@ -331,7 +331,7 @@ const char *own_configs_pool(const struct own_configs *configs, const char *requ
 /* Fields of different configurations may exclude each other, or be too many. */
 static int check_merged(const struct device_config *config, struct err *err)
 {
-	struct device_config again = {0};
+	struct device_config again = {};
 	json_auto_t *tree = rec_encode(&rec_device_config, config);
 	const int r = rec_decode(&rec_device_config, tree, REC_STRICT, "parameters", NULL, &again, err);
 
@@ -371,5 +371,5 @@ void own_configs_fini(struct own_configs *configs)
 		rec_fini(&rec_device_config, &configs->v[i].parameters);
 	}
 	free(configs->v);
-	*configs = (struct own_configs){0};
+	*configs = (struct own_configs){};
 }

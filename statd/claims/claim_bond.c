@@ -189,7 +189,7 @@ int plan_settle_bonds(struct plan *plan, const struct tables *tables, struct err
 	plan_drop_changed_bonds(plan);
 	for (size_t i = 0; plan->stale.n == 0 && i < plan->n_items; i++) {
 		const struct plan_item *item = &plan->items[i];
-		struct members members = {0};
+		struct members members = {};
 
 		if (!item->config.bond || config_is_member(&item->config))
 			continue;

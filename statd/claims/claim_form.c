@@ -435,7 +435,7 @@ static int decode(struct checking *c, const struct rec_desc *desc, struct level 
 
 static void check_level(struct checking *c, const struct rec_desc *desc)
 {
-	struct level level = {0};
+	struct level level = {};
 
 	if (decode(c, desc, &level) == 0)
 		rec_fini(desc, &level);
@@ -501,8 +501,8 @@ static void check_references(struct checking *c, const struct strlist *names, co
 /* The level that has `config`: a claim's devices, or the spec of a class. */
 static void check_configured(struct checking *c, const struct rec_desc *desc)
 {
-	cleanup_strlist struct strlist names = {0};
-	struct level level = {0};
+	cleanup_strlist struct strlist names = {};
+	struct level level = {};
 	struct err twice;
 
 	if (decode(c, desc, &level) < 0)

@@ -123,7 +123,7 @@ const char *config_only_monitors(
 
 int plan_check_monitor_configs(const struct plan *plan, const struct own_configs *configs, struct err *err)
 {
-	cleanup_strlist struct strlist held = {0}, monitored = {0};
+	cleanup_strlist struct strlist held = {}, monitored = {};
 
 	for (size_t i = 0; i < plan->n_items; i++)
 		strlist_add(&held, plan->items[i].result->request);

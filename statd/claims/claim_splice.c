@@ -79,7 +79,7 @@ static int next_field(struct bytes *message, struct field *ret)
 /* The last field with this tag, which is the valid one in protobuf, or an empty one. */
 static struct bytes find_field(struct bytes message, uint32_t tag)
 {
-	struct bytes found = {0};
+	struct bytes found = {};
 	struct field f;
 
 	while (next_field(&message, &f) > 0)
@@ -116,7 +116,7 @@ static char *text_of(const json_t *object, const char *name)
 
 static int64_t seconds_of(const char *rfc3339)
 {
-	struct tm tm = {0};
+	struct tm tm = {};
 
 	if (!rfc3339 || !strptime(rfc3339, "%Y-%m-%dT%H:%M:%S", &tm))
 		return 0;

@@ -121,7 +121,7 @@ static REC_DESC(rec_vf_config, struct vf_config, "VfConfig", vf_config_fields, c
 
 static int read_vf_config(const json_t *object, struct device_config *ret, struct err *err)
 {
-	struct vf_config c = {0};
+	struct vf_config c = {};
 	const int r = decode(&rec_vf_config, object, &c, err);
 
 	if (r < 0)
@@ -186,7 +186,7 @@ int parameters_read(const json_t *object, struct device_config *ret, struct err 
 	const struct form *form;
 	json_auto_t *fields = NULL;
 
-	*ret = (struct device_config){0};
+	*ret = (struct device_config){};
 	if (!api_version && !kind)
 		return read_fields(&forms[0], object, ret, err);
 	form = find_form(api_version, kind, err);

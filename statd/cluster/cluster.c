@@ -181,7 +181,7 @@ static void on_object_changed(void *ctx)
 	struct cluster *c = ctx;
 
 	connected(c);
-	range_overlap_set(&c->overlap, c->object.is_operators ? &(const struct ip_set){0} : &c->object.ranges);
+	range_overlap_set(&c->overlap, c->object.is_operators ? &(const struct ip_set){} : &c->object.ranges);
 	config_status_changed(&c->status);
 }
 
@@ -342,5 +342,5 @@ void cluster_fini(struct cluster *c)
 	free(c->host_id);
 	free(c->system_uid);
 	kube_access_fini(&c->access);
-	*c = (struct cluster){0};
+	*c = (struct cluster){};
 }

@@ -191,7 +191,7 @@ static bool may_list_other_addresses(const struct config_status *r, const json_t
 bool config_status_report_freed(struct config_status *r, kube_cb *on_answer, void *ctx)
 {
 	const struct config_object *o = r->object;
-	struct verdict v = {0};
+	struct verdict v = {};
 	json_t *status = NULL;
 
 	if (!r->is_open || !o->uid || o->hidden || !o->is_used || !json_object_get(o->status, STATUS_IN_USE))

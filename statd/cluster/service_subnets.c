@@ -12,7 +12,7 @@
 
 static void collect_subnets(struct service_subnets *all)
 {
-	struct strlist subnets = {0};
+	struct strlist subnets = {};
 	struct err ignored;
 	bool is_same;
 

@@ -63,7 +63,7 @@ static void keep_renewed(
 	token_claims_fini(&r->claims);
 	r->renewed = xstrdup(token);
 	r->claims = *claims;
-	*claims = (struct token_claims){0};
+	*claims = (struct token_claims){};
 }
 
 int64_t token_renewal_expires_s(const struct token_renewal *r)
@@ -81,7 +81,7 @@ bool token_renewal_works(const struct token_renewal *r)
 
 static void load_token(struct token_renewal *r)
 {
-	cleanup_token_claims struct token_claims claims = {0};
+	cleanup_token_claims struct token_claims claims = {};
 	struct kube_token file = {.path = xasprintf("%s/" FILE_NAME, r->directory)};
 	struct err err = ERR_INIT;
 
@@ -99,7 +99,7 @@ static void load_token(struct token_renewal *r)
 /* A power cut during a write leaves them. */
 static void remove_temporary_files(int dir_fd)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	struct err ignored;
 
 	if (file_list(dir_fd, &names, &ignored) < 0)
@@ -159,7 +159,7 @@ static void renewal_failed(struct token_renewal *r, const struct err *err)
 /* A token that cannot be saved is used all the same. */
 static int accept_token(struct token_renewal *r, const char *token, struct err *err)
 {
-	cleanup_token_claims struct token_claims claims = {0};
+	cleanup_token_claims struct token_claims claims = {};
 
 	if (kube_token_check(token, err) < 0 || token_claims_parse(token, &claims, err) < 0)
 		return err_wrap(err, "the new token");

@@ -10,7 +10,7 @@
 
 char *address_range_next(const struct address_range *r, const struct ip_set *in_use, const char *last)
 {
-	cleanup_ip_set struct ip_set unused = address_range_set(r), later = {0};
+	cleanup_ip_set struct ip_set unused = address_range_set(r), later = {};
 	struct ip_span behind = {.last = {.high = UINT64_MAX, .low = UINT64_MAX}};
 	char text[IP_TEXT_SIZE];
 
@@ -31,8 +31,8 @@ bool address_pool_has_ranges(const struct address_pool *pool)
 
 struct ip_set address_pool_set(const struct address_pool *pool)
 {
-	cleanup_ip_set struct ip_set reserved = {0};
-	struct ip_set all = {0};
+	cleanup_ip_set struct ip_set reserved = {};
+	struct ip_set all = {};
 
 	for (size_t i = 0; i < pool->ranges.n; i++) {
 		cleanup_ip_set struct ip_set range = address_range_set(&pool->ranges.v[i]);
@@ -49,7 +49,7 @@ void address_pools_add_reserved(const struct address_pool_list *pools, const cha
 {
 	LIST_FOR_EACH (const struct address_pool, pool, &pools->pools)
 		LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
-			cleanup_ip_set struct ip_set set = {0};
+			cleanup_ip_set struct ip_set set = {};
 
 			if (!range->stateful_set || !str_equal(pool->address_space, space))
 				continue;

@@ -341,7 +341,7 @@ static int refuse_repeated(const struct source *src, struct mentions *m, const c
 static int check_pool_names(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
-	cleanup_mentions struct mentions m = {0};
+	cleanup_mentions struct mentions m = {};
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		mentions_add(
@@ -352,7 +352,7 @@ static int check_pool_names(
 static int check_address_pool_names(
 	const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
-	cleanup_mentions struct mentions m = {0};
+	cleanup_mentions struct mentions m = {};
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		mentions_add(&m, pools->pools.v[i].name, i, xasprintf("spec.addressPools[%zu].name", i));
@@ -375,12 +375,12 @@ static int check_spaces(const struct source *src, const struct node_config_spec 
 
 static int check_reserved_ranges(const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
-	cleanup_ip_set struct ip_set seen = {0};
+	cleanup_ip_set struct ip_set seen = {};
 
 	for (size_t i = 0; i < pools->pools.n; i++)
 		for (size_t k = 0; k < pools->pools.v[i].ranges.n; k++) {
 			const struct address_range *range = &pools->pools.v[i].ranges.v[k];
-			cleanup_ip_set struct ip_set addresses = {0}, own = {0}, both = {0};
+			cleanup_ip_set struct ip_set addresses = {}, own = {}, both = {};
 			cleanup_free char *path = NULL;
 			char span[IP_SPAN_TEXT_SIZE];
 
@@ -413,7 +413,7 @@ static void mention_texts(
 static int check_pool_overlaps(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
-	cleanup_mentions struct mentions if_names = {0}, pci_addrs = {0};
+	cleanup_mentions struct mentions if_names = {}, pci_addrs = {};
 
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		const struct pool *pool = &pools->pools.v[i];
@@ -486,7 +486,7 @@ static int check_ifaces(const struct source *src, const struct manager_type *man
 {
 	cleanup_free char *what = xasprintf("duplicate %s", manager->iface);
 	const char *key = manager->iface_key ? manager->iface_key : "ifName";
-	cleanup_mentions struct mentions m = {0};
+	cleanup_mentions struct mentions m = {};
 
 	JSON_FOR_EACH_AT (i, iface, json_object_get(section, "ifaces"))
 		if (!manager->iface_group || !json_object_get(iface, manager->iface_group))
@@ -552,7 +552,7 @@ static void doubt_pools(const struct source *src, const struct pool_list *pools,
 {
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		cleanup_free char *path = xasprintf("spec.pools[%zu]", i);
-		struct strlist found = {0};
+		struct strlist found = {};
 
 		if (json_is_null(json_object_get(node_at(src->root, path), "filter")))
 			strlist_add(&found, "filter: has nothing below it, so the pool takes no device: \"filter: {}\" takes all");
@@ -561,7 +561,7 @@ static void doubt_pools(const struct source *src, const struct pool_list *pools,
 	}
 	for (size_t i = 0; i < pools->attributes.n; i++) {
 		cleanup_free char *path = xasprintf("spec.deviceAttributes[%zu]", i);
-		struct strlist found = {0};
+		struct strlist found = {};
 
 		pool_doubts(&(const struct pool){.filter = pools->attributes.v[i].filter}, &found);
 		add_doubts(src, path, &found, to);
@@ -572,8 +572,8 @@ static void doubt_pools(const struct source *src, const struct pool_list *pools,
 
 static int decode_object(const struct source *src, struct node_config *ret, struct err *err)
 {
-	struct metadata metadata = {0};
-	struct object object = {0};
+	struct metadata metadata = {};
+	struct object object = {};
 
 	if (rec_decode(&rec_object, src->root, REC_STRICT, "", doc_source(src->doc), &object,
 		    err) < 0) {
@@ -592,7 +592,7 @@ static int decode_object(const struct source *src, struct node_config *ret, stru
 	}
 	ret->node_name = take_ptr(metadata.name);
 	ret->spec = *object.spec;
-	*object.spec = (struct node_config_spec){0};
+	*object.spec = (struct node_config_spec){};
 	rec_fini(&rec_object, &object);
 	return 0;
 }
@@ -615,7 +615,7 @@ static int decode_expanded(struct source *src, struct node_config *ret, struct e
 	json_decref(src->root);
 	src->root = root;
 	networks = ret->spec.networks;
-	ret->spec.networks = (struct network_list){0};
+	ret->spec.networks = (struct network_list){};
 	config_fini(ret);
 	rc = decode_object(src, ret, err);
 	ret->spec.networks = networks;
@@ -690,7 +690,7 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	struct source src = {.root = json_incref((json_t *)(uintptr_t)root), .written = root, .doc = doc};
 	int rc;
 
-	*ret = (struct node_config){0};
+	*ret = (struct node_config){};
 	define_sections();
 	rc = decode_expanded(&src, ret, err) < 0 ? -1 : check_relations(&src, node_name, ret, err);
 	if (rc == 0)
@@ -708,7 +708,7 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 json_t *config_long_form(const json_t *root)
 {
 	struct source src = {.root = json_incref((json_t *)(uintptr_t)root)};
-	struct node_config config = {0};
+	struct node_config config = {};
 	struct err err;
 
 	define_sections();
@@ -768,7 +768,7 @@ static int open_config(const struct manifest *m, const char *node_name, struct d
 
 int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 
 	return manifest_read(path, &m, err) < 0 ? -1 : open_config(&m, node_name, ret, err);
 }
@@ -776,11 +776,11 @@ int config_read(const char *path, const char *node_name, struct doc **ret, struc
 int config_parse(const char *name, const struct buf *text, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	struct doc *doc;
 	int outcome;
 
-	*ret = (struct node_config){0};
+	*ret = (struct node_config){};
 	if (manifest_parse(name, text->data, text->len, &m, err) < 0 || open_config(&m, node_name, &doc, err) < 0)
 		return -1;
 	outcome = config_decode(doc_root(doc), doc, node_name, ret, err);
@@ -797,7 +797,7 @@ void config_fini(struct node_config *config)
 	strlist_fini(&config->node_addresses);
 	free(config->node_name);
 	rec_fini(&rec_node_config_spec, &config->spec);
-	*config = (struct node_config){0};
+	*config = (struct node_config){};
 }
 
 json_t *config_given(const struct node_config *config, const struct manager_type *manager)

@@ -124,7 +124,7 @@ const struct strlist *limit_list(const struct limit *limit, const char *name)
 static int check_limit(const void *rec, struct err *err)
 {
 	const struct limit *limit = rec;
-	cleanup_strlist struct strlist allowed = {0}, final = {0};
+	cleanup_strlist struct strlist allowed = {}, final = {};
 
 	if (limit->namespaces.v && limit->namespaces.n == 0)
 		return err_set(err, ERR_INVALID,

@@ -352,7 +352,7 @@ RECORD(rec_network, struct network, "a network", check_network,
 		"With `true`, the node can reach the network's macvlan pods at their addresses. The default "
 		"is `false`."),
 	POOL_SHARED_FIELDS);
-_Static_assert(
+static_assert(
 	offsetof(struct network, pool) == 0, "POOL_SHARED_FIELDS has the offsets of a pool");
 
 void settings_hide_ipam(json_t *settings)

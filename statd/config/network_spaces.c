@@ -12,7 +12,7 @@ static const struct address_pool *pool_of(
 /* Whole subnets, because a node of the operator has only a part of the ranges. */
 static struct ip_set subnets_of(const struct address_pool *pool)
 {
-	struct ip_set all = {0};
+	struct ip_set all = {};
 	struct ip_span span;
 
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
@@ -26,7 +26,7 @@ static struct ip_set subnets_of(const struct address_pool *pool)
 
 static bool may_give_same_address(const struct address_pool *a, const struct address_pool *b)
 {
-	cleanup_ip_set struct ip_set of_a = {0}, of_b = {0};
+	cleanup_ip_set struct ip_set of_a = {}, of_b = {};
 
 	if (!a || !b || str_equal(a->address_space, b->address_space))
 		return false;

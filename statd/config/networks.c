@@ -456,7 +456,7 @@ int networks_expand(const json_t *spec, const struct network_list *networks,
 	json_auto_t *pools = names_in(result, "pools"),
 		    *address_pools = names_in(result, "addressPools");
 	json_auto_t *parents = json_object();
-	cleanup_ip_set struct ip_set fixed = {0};
+	cleanup_ip_set struct ip_set fixed = {};
 	struct expansion x = {.of_file = source,
 		.fixed = &fixed,
 		.spec = result,

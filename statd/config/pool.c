@@ -162,7 +162,7 @@ static const struct rec_field pool_fields[] = {
 /* A claim may add what they lack, so only their spellings are checked here. */
 static int check_parameters(const struct pool *pool, struct err *err)
 {
-	struct device_config alone = {0};
+	struct device_config alone = {};
 	const int rc = parameters_add_defaults(&alone, pool->parameters, err);
 
 	rec_fini(&rec_device_config, &alone);
@@ -379,7 +379,7 @@ static bool list_has(const struct strlist *list, int field, const char *value, c
 /* Whether one of the device's alternatives to the field's attribute is in the list. */
 static bool has_alternative(const struct strlist *list, int field, const struct device *device)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const msgpack_object *texts = mp_find(packed_unpack(&doc, device->alternatives), attributes[field]);
 	bool found = false;
 
@@ -460,7 +460,7 @@ static bool is_offered(const struct pool *pool, const struct device *device)
 struct manager_hello_result pools_for_managers(const struct pool_list *pools)
 {
 	const struct rec_bool yes = {true, true};
-	struct manager_hello_result result = {0};
+	struct manager_hello_result result = {};
 
 	for (size_t i = 0; i < pools->pools.n; i++) {
 		if (strlist_has(&pools->pools.v[i].offer, POOL_PHYSICAL))

@@ -6,8 +6,6 @@
  * spec.networks, and "pool lan" or "address pool lan" if the user has written the long form.
  */
 
-#include <stdbool.h>
-
 /* A result lasts until the end of the full expression: printf("%s", pool_title(pool).s). */
 struct title {
 	const char *noun;

@@ -92,7 +92,7 @@ static json_t *make_networks_condition(const struct verdict *v, const json_t *pr
 /* NULL while no pod fails. */
 static json_t *make_health_condition(const struct verdict *v, const json_t *present, int64_t now_ms)
 {
-	cleanup_strlist struct strlist messages = {0};
+	cleanup_strlist struct strlist messages = {};
 	cleanup_free char *message = NULL;
 	json_t *condition;
 

@@ -19,7 +19,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/kube/objects/node_config.h"

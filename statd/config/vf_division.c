@@ -142,7 +142,7 @@ int vf_division_find(const struct network_list *networks, const struct network *
 	struct vf_share *ret, const char **ret_field, struct err *err)
 {
 	const struct network *own = first_of_pool(networks, network);
-	struct vf_share share = {0};
+	struct vf_share share = {};
 
 	if (check_same_share(own, network, ret_field, err) < 0)
 		return -1;

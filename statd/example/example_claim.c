@@ -15,12 +15,12 @@ static int try_addresses(const struct example_claim *e, const struct tables *tab
 	const struct interface_options *options = config_interface(config);
 	const struct address_pool *pool =
 		options->address_pool ? address_pool_find(pools, options->address_pool) : NULL;
-	cleanup_strlist struct strlist given = {0};
+	cleanup_strlist struct strlist given = {};
 	struct address_use use = {.owner = plan_address_owner(plan, plan->items, false),
 		.given = &given,
 		.network = e->pool};
 	cleanup_free char *namespace = NULL, *pod = NULL;
-	struct address_turns turns = {0};
+	struct address_turns turns = {};
 	int rc;
 
 	if (e->may_bring_addresses && !options->address_pool && options->addresses.n == 0)
@@ -94,7 +94,7 @@ static int try_claim(
 	struct plan plan;
 	int rc;
 
-	taking_all.filter = &(struct pool_filter){0};
+	taking_all.filter = &(struct pool_filter){};
 	tables_init(&tables);
 	for (int i = 0; i < (e->pool->parameters && e->pool->parameters->bond ? 2 : 1); i++) {
 		struct device_row row = {.name = xasprintf("example-%d", i),

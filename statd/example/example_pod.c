@@ -97,7 +97,7 @@ uint64_t example_pod_inputs(const struct example_node *node, const char *name)
 	const struct network *network = LIST_FIND(&node->config->spec.networks, name, name);
 	const struct device_row *device = find_device(node, name, false);
 	json_auto_t *inputs = NULL;
-	struct alloc_row row = {0};
+	struct alloc_row row = {};
 	struct err err;
 
 	if (!device)
@@ -322,7 +322,7 @@ static void take_step(struct example_pod *p)
 
 	for (; p->step < TRY_END; p->step++) {
 		if (p->step == TRY_NAMESPACE)
-			call_peer(p, API_NETNS_CREATE, &(struct empty){0});
+			call_peer(p, API_NETNS_CREATE, &(struct empty){});
 		else if (p->step == TRY_SOCKET)
 			call_peer(p, API_NETNS_SOCKET,
 				&(struct netns_socket){.protocol = {NETNS_ROUTE, true}});

@@ -58,7 +58,7 @@ static void send_event(const struct attach *at, enum event_reason reason, const 
  * queues may have added one. */
 static bool has_all_claims(struct attach *at)
 {
-	cleanup_strlist struct strlist claims = {0};
+	cleanup_strlist struct strlist claims = {};
 	size_t n_missing = 0;
 
 	attach_rows_claims(at->goal.s, &at->pod, &claims);
@@ -69,7 +69,7 @@ static bool has_all_claims(struct attach *at)
 
 static void enter_queues(struct attach *at)
 {
-	cleanup_strlist struct strlist claims = {0};
+	cleanup_strlist struct strlist claims = {};
 
 	attach_rows_claims(at->goal.s, &at->pod, &claims);
 	for (size_t i = 0; i < claims.n; i++)

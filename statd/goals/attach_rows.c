@@ -54,7 +54,7 @@ static const struct alloc_row *row_at(
 void attach_rows_claims(
 	const struct statd *s, const struct attach_pod *pod, struct strlist *ret)
 {
-	cleanup_strlist struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {};
 
 	find_own(s, pod->uid, &keys);
 	for (size_t i = 0; i < pod->claims.n; i++)
@@ -110,7 +110,7 @@ static int transfer(
 
 static int take_claims(struct goal *g, const struct attach_pod *pod, struct err *err)
 {
-	cleanup_strlist struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {};
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < pod->claims.n; i++)
@@ -281,7 +281,7 @@ static int check_is_open(struct goal *g, const struct attach_pod *pod, struct er
 int attach_rows_choose(
 	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err)
 {
-	cleanup_strlist struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {};
 	int rc = take_claims(g, pod, err);
 
 	find_own(g->s, pod->uid, &keys);
@@ -328,7 +328,7 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 		settle_suspect(g->s, row.claim_uid, a->key); /* for the watch, as above */
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
-	row.is_lease_new = (struct rec_bool){0};
+	row.is_lease_new = (struct rec_bool){};
 	if (row.leased || config_is_member(row.config))
 		renewals_soon(g->s, row.claim_uid);
 	(void)allocation_put(g, a, &row);

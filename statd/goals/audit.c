@@ -175,7 +175,7 @@ void step_audit(struct goal *g, struct allocation *none UNUSED)
 {
 	const struct audit *a = g->audit;
 	struct statd *s = g->s;
-	struct device_audit request = {0};
+	struct device_audit request = {};
 
 	if (s->goals.audits[a->manager] == g)
 		s->goals.audits[a->manager] = NULL;

@@ -50,7 +50,7 @@ static bool record_detach(struct goal *g)
 static void choose(struct goal *g)
 {
 	const struct detach *d = detach_of(g);
-	const struct empty none = {0};
+	const struct empty none = {};
 	bool are_children = true;
 
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_SANDBOX, d->sandbox_id)
@@ -72,7 +72,7 @@ static void end(struct goal *g)
 {
 	struct detach *d = detach_of(g);
 	const struct err *err = goal_error(g);
-	const struct empty none = {0};
+	const struct empty none = {};
 
 	if (g->allocations.n > 0)
 		log_detached(d->pod_uid, d->sandbox_id, err);
@@ -113,5 +113,5 @@ void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detac
 		sandbox_end(s, pod->sandbox_id);
 	queue_enter(&d->goal);
 	if (d->is_early && d->goal.n_behind > 0 && is_under_way(s, pod))
-		rpc_reply(take_ptr(d->goal.call), &(struct empty){0}, NULL);
+		rpc_reply(take_ptr(d->goal.call), &(struct empty){}, NULL);
 }

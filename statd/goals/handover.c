@@ -119,7 +119,7 @@ static void on_handed_over(
 void handover_start(struct statd *s, enum peer_role manager)
 {
 	struct handover *h = NEW(struct handover, .s = s, .manager = manager);
-	struct alloc_list list = {0};
+	struct alloc_list list = {};
 
 	list.allocations.v =
 		xcalloc(table_count(s->tables.allocations), sizeof(*list.allocations.v));

@@ -48,7 +48,7 @@ void holders_find(
 	const struct statd *s, const struct claim *claim, bool has_devices, struct strlist *ret)
 {
 	struct search search = {.s = s, .keys = ret};
-	cleanup_strlist struct strlist devices = {0};
+	cleanup_strlist struct strlist devices = {};
 
 	strlist_add(&search.claims, claim->metadata->uid);
 	claim_list_devices(claim, s->config.spec.driver_name, s->config.node_name, &devices);
@@ -89,7 +89,7 @@ static void on_read(void *ctx, const struct err *err, const json_t *object)
 {
 	struct reading *reading = ctx;
 	struct goal *g = reading->goal;
-	struct claim claim = {0};
+	struct claim claim = {};
 	struct err invalid;
 
 	if (err && err->kind == ERR_NOT_FOUND)

@@ -90,7 +90,7 @@ static void try_fini(struct prepare_try *try)
 	json_decref(try->pod);
 	plan_fini(&try->plan);
 	rec_fini(&rec_claim, &try->claim);
-	*try = (struct prepare_try){0};
+	*try = (struct prepare_try){};
 }
 
 /* --- the order of a pod's claims ---------------------------------------------------------- */
@@ -511,7 +511,7 @@ static void set_prepared(struct goal *g, struct allocation *a)
 
 	allocation_take(g, a, &row);
 	row.state.v = STATE_PREPARED;
-	row.pod_absent = (struct rec_bool){0};
+	row.pod_absent = (struct rec_bool){};
 	row_end_loss(g, a, &row);
 	(void)allocation_put(g, a, &row);
 }

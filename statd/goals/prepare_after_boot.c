@@ -55,7 +55,7 @@ static void report_stale(
 
 void refusal_after_boot(struct statd *s, const char *claim_uid, struct err *err)
 {
-	cleanup_strlist struct strlist keys = {0};
+	cleanup_strlist struct strlist keys = {};
 	bool has_news = false;
 
 	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {

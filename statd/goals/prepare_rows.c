@@ -73,7 +73,7 @@ static int check_who_attaches(
 
 int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err)
 {
-	cleanup_strlist struct strlist given = {0};
+	cleanup_strlist struct strlist given = {};
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < plan->n_items; i++)
@@ -173,11 +173,11 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 	if (a->is_from_boot)
 		check_addresses_again(g, a, &row, item);
 	else
-		row.pod_absent = (struct rec_bool){0};
+		row.pod_absent = (struct rec_bool){};
 	if (strcmp(row.pod_uid, plan->pod_uid) != 0) {
 		strlist_add(ret_pods, row.pod_uid);
 		row_set_pod(&row, plan->pod_uid, plan->pod_name);
-		row.has_left = (struct rec_bool){0};
+		row.has_left = (struct rec_bool){};
 	}
 	strlist_add_all(ret_pods, &row.pods);
 	strlist_fini(&row.pods);
@@ -186,7 +186,7 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 
 size_t prepare_rows_put(struct goal *g, const struct plan *plan)
 {
-	cleanup_strlist struct strlist pods_before = {0};
+	cleanup_strlist struct strlist pods_before = {};
 	size_t n_new = 0;
 
 	db_begin(g->s->tables.db);

@@ -42,7 +42,7 @@ static void choose(struct goal *g)
 	struct node_claim *claim = goal_claim(g);
 	cleanup_strlist struct strlist keys = claim->returned;
 
-	claim->returned = (struct strlist){0};
+	claim->returned = (struct strlist){};
 	FOR_EACH_ROW (at, g->s, ALLOC_BY_CLAIM, claim->uid) {
 		const struct alloc_row *row = alloc_row_of(at);
 

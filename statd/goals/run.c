@@ -127,7 +127,7 @@ static void set_idle(struct run *run)
 /* The names that run count as the newest, so a power cut leaves the file in the right order. */
 static void save_names(struct statd *s)
 {
-	cleanup_strlist struct strlist running = {0};
+	cleanup_strlist struct strlist running = {};
 	struct err err;
 
 	for (const struct run *run = s->runs; run; run = run->next)
@@ -140,7 +140,7 @@ static void save_names(struct statd *s)
 
 static void remember(const struct run *run)
 {
-	cleanup_remembered struct remembered present = {0};
+	cleanup_remembered struct remembered present = {};
 	struct statd *s = run->s;
 
 	for (size_t i = 0; i < run->claims.n; i++)
@@ -169,7 +169,7 @@ void run_follow_leases(struct statd *s, const struct table_commit *commit)
 static void returned(struct run *run)
 {
 	struct statd *s = run->s;
-	struct empty none = {0};
+	struct empty none = {};
 
 	LOG(INFO, FIELDS(F("pod", run->uid), F("name", run->name)),
 		"a command has ended; its devices are back");
@@ -425,7 +425,7 @@ static void collect_broken(const struct statd *s, struct strlist *ret)
 static int allocate(struct run *run, const struct run_start *request, struct err *err)
 {
 	struct statd *s = run->s;
-	cleanup_strlist struct strlist taken = {0}, names = {0};
+	cleanup_strlist struct strlist taken = {}, names = {};
 	const struct allocate_rules rules = {
 		.driver_name = s->config.spec.driver_name,
 		.node_name = s->config.node_name,
@@ -530,7 +530,7 @@ void run_start(
 void run_end(struct statd *s, struct rpc_call *call, const struct run_end *request)
 {
 	struct run *run = run_of_conn(s, rpc_call_conn(call));
-	struct empty none = {0};
+	struct empty none = {};
 
 	if (!run && request->uid) /* after a restart, before its run.start was repeated */
 		run = find_run(s, request->uid);
@@ -566,7 +566,7 @@ void run_disconnected(struct statd *s, const struct rpc_conn *conn)
 /* The others are of an earlier boot, or were not prepared yet: then netclaim-run asks again. */
 static void keep_recorded_claims(struct statd *s)
 {
-	cleanup_strlist struct strlist recorded = {0};
+	cleanup_strlist struct strlist recorded = {};
 
 	strlist_add_all(&recorded, &s->broken);
 	for (const struct run *run = s->runs; run; run = run->next)

@@ -144,7 +144,7 @@ static void forget_late(struct statd *s)
 
 void pods_sync(struct statd *s, const struct pod_sync *list, struct pod_sync_result *ret)
 {
-	struct names sandboxes = {0}, pods = {0};
+	struct names sandboxes = {}, pods = {};
 
 	sort_list(list, &sandboxes, &pods);
 	forget_late(s);

@@ -110,7 +110,7 @@ static void end(struct goal *g)
 {
 	struct unprepare *u = unprepare_of(g);
 	struct err *err = goal_error(g);
-	const struct empty none = {0};
+	const struct empty none = {};
 
 	if (err) {
 		(void)err_wrap(err, "unpreparing claim %s/%s", u->ref.namespace, u->ref.name);

@@ -115,7 +115,7 @@ static void on_counted(
 static int read_entries(const struct statd *s, const struct pod_attach *pod,
 	struct strlist *ret, struct err *err)
 {
-	struct selections entries = {0};
+	struct selections entries = {};
 	const int rc = annotation_parse(
 		pod->networks, pod->pod_namespace ? pod->pod_namespace : "", &entries, err);
 
@@ -128,7 +128,7 @@ static int read_entries(const struct statd *s, const struct pod_attach *pod,
 void unserved_check(
 	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, int *netns_fd)
 {
-	struct strlist unserved = {0};
+	struct strlist unserved = {};
 	struct rpc_conn *netnsd = peer_conn(&s->peers, PEER_NETNSD);
 	struct counting *c;
 	struct err err;
@@ -145,6 +145,6 @@ void unserved_check(
 	c = NEW(struct counting, .s = s, .call = call, .netns_fd = take_fd(netns_fd),
 		.unserved = unserved);
 	rec_copy(api_method_info(API_POD_ATTACH)->request, &c->pod, pod);
-	(void)rpc_start(s->loop, netnsd, API_NETNS_COUNT, &(struct empty){0}, &c->netns_fd, 0,
+	(void)rpc_start(s->loop, netnsd, API_NETNS_COUNT, &(struct empty){}, &c->netns_fd, 0,
 		on_counted, c);
 }

@@ -83,7 +83,7 @@ void history_changed(struct history *h, const struct table_commit *commit)
 
 void history_list(const struct history *h, struct history_result *ret)
 {
-	*ret = (struct history_result){0};
+	*ret = (struct history_result){};
 	ret->entries.v = xcalloc(HISTORY_SIZE, sizeof(*ret->entries.v));
 	for (size_t i = 0; i < HISTORY_SIZE; i++)
 		if (h->used[i])
@@ -94,5 +94,5 @@ void history_fini(struct history *h)
 {
 	for (size_t i = 0; i < HISTORY_SIZE; i++)
 		rec_fini(&rec_history_entry, &h->entries[i]);
-	*h = (struct history){0};
+	*h = (struct history){};
 }

@@ -101,7 +101,7 @@ void peer_set_state(
 
 void peers_init(struct peers *peers)
 {
-	*peers = (struct peers){0};
+	*peers = (struct peers){};
 	for (int r = 0; r < PEER_ROLE_MAX; r++)
 		peer_set_state(peers, (enum peer_role)r, "missing", "it has not connected yet");
 }
@@ -115,7 +115,7 @@ void peers_fini(struct peers *peers)
 		strlist_fini(&p->notes);
 		lacks_fini(&p->lacks);
 	}
-	*peers = (struct peers){0};
+	*peers = (struct peers){};
 }
 
 void peer_expect(struct peers *peers, enum peer_role role)

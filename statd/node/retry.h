@@ -6,7 +6,6 @@
  * Its timer runs only while something is due at a known time.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

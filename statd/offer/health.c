@@ -68,7 +68,7 @@ void health_tell(void *ctx)
 {
 	const struct rec_desc *desc = api_method_info(API_DEVICES_HEALTH)->request;
 	struct rpc_conn *draplugind;
-	struct devices_health health = {0};
+	struct devices_health health = {};
 	cleanup_buf struct buf bytes = BUF_INIT;
 	struct statd *s = ctx;
 	uint64_t hash;

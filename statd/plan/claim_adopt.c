@@ -140,7 +140,7 @@ static void complete_offer(const struct learnt *learnt, struct address_result *o
 static void adopt_parameters(
 	const struct pool *pool, const struct address_pool *source, struct alloc_row *row)
 {
-	struct device_config *config = row->config, defaults = {0};
+	struct device_config *config = row->config, defaults = {};
 	struct err ignored;
 
 	if (learnt_of(config)->of_pool.n + learnt_of(config)->pinned.n > 0)

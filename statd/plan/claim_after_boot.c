@@ -78,7 +78,7 @@ int plan_review_boot_rows(const struct boot_review *review, const struct plan_ru
 {
 	struct plan_rules without_rows = *rules;
 	bool has_boot_rows = false;
-	struct plan anew = {0};
+	struct plan anew = {};
 	int rc = 0;
 
 	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)

@@ -95,7 +95,7 @@ static int check_parameters(const struct allocate_rules *rules, const struct doc
 {
 	JSON_FOR_EACH_AT (i, config, json_object_get(parent, "config")) {
 		const json_t *opaque = json_object_get(config, "opaque");
-		struct device_config parameters = {0};
+		struct device_config parameters = {};
 		const bool is_ours = strcmp(text_at(opaque, "driver"), rules->driver_name) == 0;
 		const int rc = is_ours ? parameters_read(json_object_get(opaque, "parameters"), &parameters, err) : 0;
 
@@ -172,7 +172,7 @@ static int read_object(const struct allocate_rules *rules, const struct manifest
 static int read_file(const struct allocate_rules *rules, const struct run_claim *file, struct wanted *ret, struct err *err)
 {
 	static const char *const kinds[] = {"ResourceClaim", "ResourceClaimTemplate", NULL};
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	const struct manifest_object *claim;
 
 	if (manifest_parse(file->file, file->text, strlen(file->text), &m, err) < 0)
@@ -255,7 +255,7 @@ struct choice {
 /* The result for this device; NULL: it is not free. Shares that are chosen at the same moment are added up when they are prepared. */
 static json_t *take(const struct choice *c, const struct request *r, const struct device *device)
 {
-	const struct strmap none = {0}, *requests = r->exactly->capacity ? &r->exactly->capacity->requests : &none;
+	const struct strmap none = {}, *requests = r->exactly->capacity ? &r->exactly->capacity->requests : &none;
 	json_t *consumed = NULL;
 	cleanup_free char *share_id = NULL;
 

@@ -257,7 +257,7 @@ static int read_settings(const struct selection *entry, const struct address_poo
 int annotation_apply(struct plan_item *item, const struct pool *pool,
 	const struct address_pool_list *address_pools, struct err *err)
 {
-	struct device_config settings = {0};
+	struct device_config settings = {};
 	int rc;
 
 	if (!item->entry)

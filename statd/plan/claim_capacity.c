@@ -59,7 +59,7 @@ static bool is_allowed(const json_t *policy, struct quantity value)
 static void subtract(struct quantity *from, struct quantity part)
 {
 	if (quantity_compare(*from, part) <= 0) {
-		*from = (struct quantity){0};
+		*from = (struct quantity){};
 		return;
 	}
 	from->whole -= part.whole + (from->nanos < part.nanos);

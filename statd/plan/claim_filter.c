@@ -60,7 +60,7 @@ bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *ro
 
 struct row_filter filter_present(const struct alloc_row *row)
 {
-	return row->filter ? *row->filter : (struct row_filter){0};
+	return row->filter ? *row->filter : (struct row_filter){};
 }
 
 static int64_t guards_of(const struct pool_list *pools, const struct alloc_row *row)
@@ -78,7 +78,7 @@ struct row_filter filter_wanted(
 {
 	const struct pool *pool = pool_of(pools, row);
 	int64_t guards = guards_of(pools, row);
-	struct row_filter wanted = {0};
+	struct row_filter wanted = {};
 	const struct table_row *at = NULL;
 
 	while (guards != GUARDS_ALL && (at = bond_next_row(tables, row, at))) {
@@ -107,7 +107,7 @@ struct rec_int filter_bandwidth(const struct alloc_row *row)
 	if (!booked || !manager_type_parse(row->manager)->moves_link ||
 		quantity_parse(booked, &bits, &err) < 0 || bits.whole < 8 ||
 		bits.whole > INT64_MAX)
-		return (struct rec_int){0};
+		return (struct rec_int){};
 	return (struct rec_int){(int64_t)bits.whole, true};
 }
 

@@ -32,7 +32,7 @@ static bool allows_all(const struct limit *limit)
 
 static bool allows(const struct limit *limit, const char *path)
 {
-	cleanup_strlist struct strlist allowed = {0};
+	cleanup_strlist struct strlist allowed = {};
 
 	if (limit)
 		limit_allowed(limit, &allowed);
@@ -208,8 +208,8 @@ int final_check_row(
 	const struct node_config_spec *spec, const struct alloc_row *row, struct err *err)
 {
 	const struct pool *pool = pool_of_row(spec, row);
-	cleanup_strlist struct strlist own = {0};
-	struct device_config given = {0};
+	cleanup_strlist struct strlist own = {};
+	struct device_config given = {};
 	const struct final_use use = {row->claim_namespace, row->config, &given, &own,
 		address_pool_is_foreign(
 			&spec->pools, pool, config_interface(row->config)->address_pool)};

@@ -106,7 +106,7 @@ void examples_list(const struct node_config *config, struct examples *ret)
 {
 	for (size_t i = 0; manager_types[i]; i++) {
 		const struct manager_type *manager = manager_types[i];
-		struct device_list list = {0};
+		struct device_list list = {};
 
 		if (config && !config_section(config, manager))
 			continue;
@@ -151,7 +151,7 @@ int examples_fit(const struct examples *examples, const struct pool *pool,
 	int best = -1, outcome = -1;
 	struct err refusal, unused;
 
-	*ret = (struct example_fit){0};
+	*ret = (struct example_fit){};
 	LIST_FOR_EACH (const struct example, e, examples) {
 		struct candidate candidate = {.device = &e->device, .subject = subject};
 		const int rc = try_example(config, pool, e->manager, &candidate, &refusal);

@@ -63,7 +63,7 @@ static int describe(const struct node_config_spec *spec, const struct alloc_row 
 	if (with_routes && learnt_of(ret)->routes.set &&
 		!strlist_has(&ret->learnt->pinned, PATH_ROUTES)) {
 		parameter_drop(ret, PATH_ROUTES);
-		ret->learnt->routes = (struct rec_bool){0};
+		ret->learnt->routes = (struct rec_bool){};
 	}
 	if (defaults_take(pool, skipped, ret, err) < 0 || parameters_settle(ret, err) < 0)
 		return -1;
@@ -87,7 +87,7 @@ int follow_describe(const struct node_config_spec *spec, const struct alloc_row 
 	const bool fits = routes_fit_source(&source, row->config);
 	struct err ignored;
 
-	*ret = (struct device_config){0};
+	*ret = (struct device_config){};
 	if (describe(spec, row, fits ? NULL : PATH_ROUTES, ret, err) == 0)
 		return 0;
 	if (describe(spec, row, PATH_ROUTES, ret, &ignored) == 0)
@@ -126,7 +126,7 @@ static void change_sysctl(struct link_change *change, const struct sysctl_settin
 		find_sysctl(change->sysctls.v, change->sysctls.n, setting);
 
 	if (!entry) {
-		LIST_ADD(&change->sysctls, (struct sysctl_setting){0});
+		LIST_ADD(&change->sysctls, (struct sysctl_setting){});
 		entry = &change->sysctls.v[change->sysctls.n - 1];
 	}
 	rec_fini(&rec_sysctl_setting, entry);
@@ -135,7 +135,7 @@ static void change_sysctl(struct link_change *change, const struct sysctl_settin
 
 static void change_sysctls(struct alloc_row *row, struct device_config *config)
 {
-	struct netns_sysctl before = {0}, now = {0};
+	struct netns_sysctl before = {}, now = {};
 	struct alloc_row changed = *row;
 
 	changed.config = config;
@@ -159,7 +159,7 @@ static void change_sysctls(struct alloc_row *row, struct device_config *config)
 void follow_ipv6_reset(struct alloc_row *row)
 {
 	struct link_change *change = row_change(row);
-	struct netns_sysctl all = {0};
+	struct netns_sysctl all = {};
 
 	link_sysctls(row, &all);
 	LIST_FOR_EACH (struct sysctl_setting, setting, &all.settings) {
@@ -177,7 +177,7 @@ void follow_protections(struct alloc_row *row)
 {
 	static const char *const leaves[] = {
 		"forwarding", SYSCTL_LOCALNET, "accept_ra", "autoconf"};
-	struct netns_sysctl all = {0};
+	struct netns_sysctl all = {};
 
 	link_sysctls(row, &all);
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &all.settings)
@@ -226,7 +226,7 @@ static void change_lists(struct link_change *change, const struct device_config 
 
 void follow_change(struct alloc_row *row, struct device_config *config)
 {
-	cleanup_strlist struct strlist paths = {0};
+	cleanup_strlist struct strlist paths = {};
 
 	list_following_parameters(row->config, &paths);
 	list_following_parameters(config, &paths);
@@ -262,5 +262,5 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 		row->filter->anti_spoofing.v = 0;
 	rec_fini(&rec_device_config, row->config);
 	*row->config = *config;
-	*config = (struct device_config){0};
+	*config = (struct device_config){};
 }

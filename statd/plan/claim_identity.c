@@ -20,7 +20,7 @@
 /* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
 char *device_identity_mac(const struct device_identity *identity)
 {
-	static const uint8_t key[SIPHASH_KEY_SIZE] = {0};
+	static const uint8_t key[SIPHASH_KEY_SIZE] = {};
 	cleanup_free char *position = xasprintf("%zu", identity->position);
 	const char *const parts[] = {identity->cluster_id, identity->namespace,
 		identity->pod_name, identity->pod_claim_name, identity->claim_name,
@@ -156,7 +156,7 @@ int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 			"parameters.interface.stableMAC: the ID of the cluster is not known yet");
 	}
 	mac = derive_mac(plan, rules, tables, first_member(plan, item));
-	config->interface->stable_mac = (struct rec_bool){0};
+	config->interface->stable_mac = (struct rec_bool){};
 	item->has_derived_mac = true;
 	item->mac_may_change = mac_may_change(rules, item);
 	if (config_interface_type(config) == INTERFACE_IPVLAN ||

@@ -56,7 +56,7 @@ static int check_address(const struct limit *limit, const void *value, struct er
 
 static int check_addresses(const struct limit *limit, const void *value, struct err *err)
 {
-	const __typeof__(((struct interface_options *)0)->addresses) *list = value;
+	const typeof(((struct interface_options *)0)->addresses) *list = value;
 
 	for (size_t i = 0; i < list->n; i++)
 		if (check_in_subnets(limit, list->v[i].address, err) < 0)
@@ -78,7 +78,7 @@ static int check_addressing(
 /* An interface that answers for an address takes its traffic. */
 static int check_neighbors(const struct limit *limit, const void *value, struct err *err)
 {
-	const __typeof__(((struct device_config *)0)->neighbors) *list = value;
+	const typeof(((struct device_config *)0)->neighbors) *list = value;
 
 	for (size_t i = 0; i < list->n; i++)
 		if (list->v[i].proxy.v &&
@@ -156,7 +156,7 @@ void row_list_own(const struct alloc_row *row, struct strlist *to)
 
 bool row_claim_sets(const struct alloc_row *row, const char *path)
 {
-	cleanup_strlist struct strlist own = {0};
+	cleanup_strlist struct strlist own = {};
 
 	row_list_own(row, &own);
 	return strlist_has(&own, path);
@@ -184,7 +184,7 @@ static int name_limit(const struct pool *pool, const struct limit *limit, const 
 static int check_own(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
-	cleanup_strlist struct strlist allowed = {0}, final = {0};
+	cleanup_strlist struct strlist allowed = {}, final = {};
 
 	limit_allowed(limit, &allowed);
 	limit_final(limit, &final);
@@ -223,7 +223,7 @@ static int check_default_pool(const struct pool *pool, const struct limit *limit
 	const struct limits_use *use, struct err *err)
 {
 	const char *name = config_interface(pool->parameters)->address_pool;
-	cleanup_strlist struct strlist final = {0};
+	cleanup_strlist struct strlist final = {};
 
 	if (!name || config_interface(use->config)->address_pool)
 		return 0;
@@ -287,7 +287,7 @@ static enum vlan_proto vlan_proto_of(const struct device_config *config)
 static int check_vlan_in_vf_pool(
 	const struct pool *pool, const struct limits_use *use, struct err *err)
 {
-	struct device_config of_pool = {0};
+	struct device_config of_pool = {};
 	const char *changed = NULL;
 
 	if (parameters_add_defaults(&of_pool, pool->parameters, err) < 0)
@@ -326,7 +326,7 @@ int limits_check(const struct pool *pool, const struct limits_use *use, struct e
 int plan_check_limits(const struct pool *pool, const char *namespace,
 	const struct own_configs *configs, struct plan_item *item, struct err *err)
 {
-	cleanup_strlist struct strlist own = {0};
+	cleanup_strlist struct strlist own = {};
 	const struct limits_use use = {
 		namespace, &item->config, &own, false, item->manager->kinds == KIND_CHILD};
 
@@ -343,8 +343,8 @@ int limits_check_row(
 {
 	const struct pool *pool = pool_find(pools, row->logical_pool ? row->logical_pool : "");
 	struct interface_options interface = *config_interface(row->config);
-	struct device_config config = row->config ? *row->config : (struct device_config){0};
-	cleanup_strlist struct strlist own = {0};
+	struct device_config config = row->config ? *row->config : (struct device_config){};
+	cleanup_strlist struct strlist own = {};
 	const struct limits_use use = {row->claim_namespace, &config, &own, false,
 		manager_type_parse(row->manager)->kinds == KIND_CHILD};
 	struct address_option chosen[MAX_LINK_ADDRESSES];

@@ -73,7 +73,7 @@ static bool add_plugin_subnets(const json_t *tree, struct ip_set *to)
 static bool plugin_may_give(const struct address_pool *pool, const struct rec_ip *address)
 {
 	json_auto_t *ipam = packed_open(pool->ipam);
-	cleanup_ip_set struct ip_set subnets = {0};
+	cleanup_ip_set struct ip_set subnets = {};
 
 	return !add_plugin_subnets(ipam, &subnets) || subnets.n == 0 ||
 	       ip_set_has(&subnets, ip_of(&address->prefix));
@@ -254,7 +254,7 @@ static void list_own_addresses(const struct device_config *config, struct strlis
 static bool has_same(
 	const struct device_config *old, const struct device_config *anew, const char *path)
 {
-	cleanup_strlist struct strlist of_old = {0}, of_new = {0};
+	cleanup_strlist struct strlist of_old = {}, of_new = {};
 
 	if (str_equal(path, "podIfName") && config_name_pattern(anew))
 		return !config_name_pattern(old) ||

@@ -451,8 +451,8 @@ static int check_keeps_filter(const struct making *m, const struct plan_item *it
 static int check_final(const struct making *m, const struct pool *pool, const struct plan_item *item, const struct device *device,
 	struct err *err)
 {
-	cleanup_strlist struct strlist own = {0};
-	struct device_config given = {0};
+	cleanup_strlist struct strlist own = {};
+	struct device_config given = {};
 	const struct final_use use = {m->claim->metadata->namespace, &item->config, &given, &own,
 		address_pool_is_foreign(m->rules->pools, pool, config_interface(&item->config)->address_pool)};
 	int rc;
@@ -598,7 +598,7 @@ static void keep_stale(struct plan *plan)
 	const bool lacks_cluster_id = plan->lacks_cluster_id, lacks_pod = plan->lacks_pod;
 	struct strlist stale = plan->stale;
 
-	plan->stale = (struct strlist){0};
+	plan->stale = (struct strlist){};
 	plan_fini(plan);
 	plan->stale = stale;
 	plan->lacks_cluster_id = lacks_cluster_id;
@@ -651,5 +651,5 @@ void plan_fini(struct plan *plan)
 	free(plan->items);
 	strlist_fini(&plan->stale);
 	strlist_fini(&plan->warnings);
-	*plan = (struct plan){0};
+	*plan = (struct plan){};
 }

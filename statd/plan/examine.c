@@ -130,7 +130,7 @@ static void add_class(const char *driver_name, const json_t *class, struct own_c
 
 void examine_class(const json_t *class, const char *driver_name, struct device_config *ret)
 {
-	struct own_configs all = {0};
+	struct own_configs all = {};
 
 	add_class(driver_name, class, &all);
 	for (size_t i = 0; i < all.n; i++)
@@ -195,7 +195,7 @@ static int merge_in(const struct asking *a, const struct pool *pool, struct devi
 static int examine_final(const struct asking *a, const struct known_pool *known, const struct limits_use *limited, struct err *err)
 {
 	const char *address_pool = config_interface(limited->config)->address_pool;
-	struct device_config given = {0};
+	struct device_config given = {};
 	const struct final_use use = {limited->namespace, limited->config, &given, limited->own,
 		address_pool && json_is_true(json_object_get(known->address_pools, address_pool))};
 	int rc;
@@ -209,8 +209,8 @@ static int examine_final(const struct asking *a, const struct known_pool *known,
 
 static void examine_limits(const struct examining *x, const struct asking *a)
 {
-	cleanup_strlist struct strlist own = {0};
-	struct device_config config = {0};
+	cleanup_strlist struct strlist own = {};
+	struct device_config config = {};
 	struct limits_use use = {x->context.namespace, &config, &own, a->lacks_part, false};
 	struct err err;
 
@@ -236,7 +236,7 @@ static bool may_have_gateway(const struct pool *pool)
 
 static int fit_pool(const struct asking *a, const struct known_pool *known, struct example_fit *ret, struct err *err)
 {
-	struct device_config config = {0};
+	struct device_config config = {};
 	int rc = merge_in(a, &known->pool, &config, err);
 	const char *address_pool = config_interface(&config)->address_pool;
 
@@ -261,7 +261,7 @@ static void examine_devices(const struct examining *x, const struct asking *a)
 
 	for (size_t i = 0; i < json_array_size(a->pools); i++) {
 		const struct known_pool *known = pool_at(x, a, i);
-		struct example_fit fit = {0};
+		struct example_fit fit = {};
 		const int rc = fit_pool(a, known, &fit, &err);
 
 		if (rc == 0 || (rc == FIT_INCOMPLETE && a->lacks_part)) {
@@ -293,7 +293,7 @@ static void examine_request(struct examining *x, const char *name, const char *c
 {
 	const json_t *class = json_object_get(x->context.classes, class_name);
 	const char *key = name ? name : "";
-	struct examined_request request = {0};
+	struct examined_request request = {};
 	struct own_configs all = {.place = x->place};
 	struct asking asking = {name, json_object_get(x->context.pools_of_class, name ? class_name : x->name), !class, false, &request, &all};
 	const struct pool *pool = asking.pools ? &pool_at(x, &asking, 0)->pool : NULL;
@@ -411,7 +411,7 @@ static void examine_requests(struct examining *x, const json_t *requests)
 
 static void examine_result(struct examining *x, const json_t *node, const char *path)
 {
-	struct claim_result result = {0};
+	struct claim_result result = {};
 	struct err err;
 
 	if (rec_decode(&rec_claim_result, node, REC_STRICT, path, doc_source(x->doc), &result, &err) < 0)
@@ -643,5 +643,5 @@ void examined_fini(struct examined *e)
 	free(e->v);
 	strlist_fini(&e->others);
 	strlist_fini(&e->warnings);
-	*e = (struct examined){0};
+	*e = (struct examined){};
 }

@@ -71,7 +71,7 @@ void probe_result_fini(struct probe_result *result)
 	strlist_fini(&result->heard_by_others);
 	free(result->why_unprobed);
 	free(result->why_unasked);
-	*result = (struct probe_result){0};
+	*result = (struct probe_result){};
 }
 
 static const struct alloc_row *row_of(const struct probe_order *order)
@@ -445,7 +445,7 @@ static void end_order(struct probe_order *order)
 	void *ctx = order->ctx;
 	struct probe_result result = order->result;
 
-	order->result = (struct probe_result){0};
+	order->result = (struct probe_result){};
 	FOR_EACH_QUESTION(q, order)
 	if (q->shared)
 		add_hop_result(q, &result);

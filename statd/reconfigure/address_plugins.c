@@ -10,7 +10,7 @@ static void on_plugins_checked(
 	void *ctx, const struct err *err, const void *result, int *fds UNUSED)
 {
 	const struct address_plugins_result *r = result;
-	cleanup_strlist struct strlist notes = {0};
+	cleanup_strlist struct strlist notes = {};
 	struct statd *s = ctx;
 
 	if (err || s->stopping) /* it is asked again when it connects */
@@ -28,7 +28,7 @@ void addresses_check_plugins(struct statd *s)
 {
 	const struct address_pool_list *pools = &s->config.spec.address_pools;
 	struct rpc_conn *conn = peer_conn(&s->peers, PEER_IPAM_CNI);
-	struct address_plugins request = {0};
+	struct address_plugins request = {};
 
 	if (!conn)
 		return;

@@ -142,7 +142,7 @@ void config_file_reload(
 	struct statd *s, struct rpc_call *call, const struct config_reload *request, int fd)
 {
 	cleanup_buf struct buf text = BUF_INIT;
-	struct node_config next = {0};
+	struct node_config next = {};
 	struct err err;
 
 	if (check_reload(s, request->path, &err) < 0) {

@@ -32,7 +32,7 @@ static bool have_managers_reported(const struct statd *s)
 
 void empty_pools_update(struct statd *s)
 {
-	struct strlist now = {0};
+	struct strlist now = {};
 	bool has_changed;
 
 	if (!have_managers_reported(s)) {

@@ -62,7 +62,7 @@ static void write_driver(int state_fd, const char *name)
 
 static bool has_records(const struct records *r)
 {
-	cleanup_strlist struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {};
 	struct err err;
 
 	return file_list(r->claims_fd, &entries, &err) < 0 || entries.n > 0;
@@ -167,7 +167,7 @@ static void enable_manager(struct statd *s, enum peer_role manager)
 
 static void disable_manager(struct statd *s, enum peer_role manager)
 {
-	const struct device_list none = {0};
+	const struct device_list none = {};
 
 	s->peers.peer[manager].expected = false;
 	free(take_ptr(s->refusals[manager]));
@@ -236,7 +236,7 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 	exchange_names(&s->config, next);
 	before = s->config; /* but for the names, which are the new ones */
 	s->config = *next;
-	*next = (struct node_config){0};
+	*next = (struct node_config){};
 	free(take_ptr(s->wanted_driver));
 	if (strcmp(before.spec.driver_name, s->config.spec.driver_name) != 0)
 		s->wanted_driver = take_ptr(before.spec.driver_name);
@@ -288,8 +288,8 @@ static void add_refusals(const struct statd *s, struct lacks *to)
 
 void reconfigure_answer(struct statd *s, struct rpc_call *call)
 {
-	cleanup_lacks struct lacks lacks = {0};
-	const struct empty none = {0};
+	cleanup_lacks struct lacks lacks = {};
+	const struct empty none = {};
 	struct err err;
 
 	if (s->n_configuring > 0) {

@@ -181,7 +181,7 @@ static char *note_pools(const char *text, const struct strlist *names)
 static void place_allocated(
 	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *first, struct placement *ret)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	const struct pool *pool;
 
 	FOR_EACH_ALLOC_ROW_WITH (row, tables, ALLOC_BY_DEVICE, first->device_name)
@@ -207,7 +207,7 @@ static void place_free(
 	const struct pool_list *pools, const struct device_row *row, struct placement *ret)
 {
 	const struct manager_type *manager = manager_type_parse(row->manager);
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	const struct pool *pool = pool_resolve(pools, manager, row->device, &names);
 	struct err err;
 
@@ -414,7 +414,7 @@ void placement_fini(struct placement *placement)
 	free(placement->note);
 	free(placement->attributes);
 	multus_free(placement->multus);
-	*placement = (struct placement){0};
+	*placement = (struct placement){};
 }
 
 static bool is_same_multus(const struct multus_device *a, const struct multus_device *b)

@@ -35,7 +35,7 @@ static void annotate_touched(struct publisher *p)
 {
 	cleanup_strlist struct strlist names = p->touched;
 
-	p->touched = (struct strlist){0};
+	p->touched = (struct strlist){};
 	if (names.n > MAX_TOUCHED || is_any_missing(p->tables, &names)) {
 		annotate_all(p);
 	} else {

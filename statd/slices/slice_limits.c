@@ -190,7 +190,7 @@ static int read_quantity(
 static int check_valid_values(const json_t *values, struct quantity capacity, int no_preset,
 	struct quantity preset, struct err *err)
 {
-	struct quantity value, before = {0};
+	struct quantity value, before = {};
 	bool has_preset = false;
 
 	if (json_array_size(values) > MAX_VALID_VALUES)
@@ -268,7 +268,7 @@ static int check_policy(const json_t *policy, struct quantity capacity, struct e
 {
 	const json_t *values = json_object_get(policy, "validValues"),
 		     *node = json_object_get(policy, "validRange");
-	struct quantity preset = {0};
+	struct quantity preset = {};
 	int no_preset = read_quantity(policy, "default", &preset, err);
 	struct range range;
 
@@ -377,7 +377,7 @@ static bool is_essential(const char *name)
 static void make_room(json_t *device, struct notes *notes)
 {
 	json_t *attributes = json_object_get(device, "attributes");
-	cleanup_strlist struct strlist spare = {0};
+	cleanup_strlist struct strlist spare = {};
 	struct err why;
 
 	if (count_entries(device) <= SLICE_MAX_ENTRIES)
@@ -447,7 +447,7 @@ static bool attribute_passes(const msgpack_object_kv *attribute, struct err *ign
 
 static bool attributes_pass(const struct packed *attributes, struct err *ignored)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const msgpack_object *map = packed_unpack(&doc, attributes);
 
 	for (uint32_t i = 0; mp_type(map) == MP_MAP && i < map->via.map.size; i++)

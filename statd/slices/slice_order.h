@@ -6,7 +6,6 @@
  * any pool. Pure functions.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct order_device {

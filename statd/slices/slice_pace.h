@@ -6,7 +6,6 @@
  * change. All times are those of the event loop, in milliseconds.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct slice_pace {

@@ -186,7 +186,7 @@ void slice_plan_match(struct slice_plan *ret, struct slice_record *const *record
 	};
 	/* another client went further: begin from there */
 	if (bump.to < ret->highest)
-		bump = (struct slice_bump){0};
+		bump = (struct slice_bump){};
 	ret->highest = MAX(ret->highest, bump.to);
 	for (size_t i = 0; i < n; i++) {
 		struct slice_slot *slot = slot_of(ret, records[i], bump);
@@ -349,7 +349,7 @@ void slice_plan_fini(struct slice_plan *plan)
 {
 	free(plan->slots);
 	free(plan->obsolete);
-	*plan = (struct slice_plan){0};
+	*plan = (struct slice_plan){};
 }
 
 /* --- objects ------------------------------------------------------------------------------ */

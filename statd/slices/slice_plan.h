@@ -7,7 +7,6 @@
  * create. No state is kept between two publications.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

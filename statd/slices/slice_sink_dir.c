@@ -53,7 +53,7 @@ static int write_file(struct sink_dir *s, struct err *err)
 	struct slice_plan plan;
 	struct file_draft draft;
 
-	slice_plan_init(&plan, s->tables, NULL, 0, (struct slice_bump){0}, false);
+	slice_plan_init(&plan, s->tables, NULL, 0, (struct slice_bump){}, false);
 	slice_plan_decide(&plan);
 	file_draft_begin(&draft, s->fd, SLICES_FILE);
 	put_text(&draft, "{\"apiVersion\": \"v1\", \"kind\": \"List\", \"items\": [");

@@ -427,7 +427,7 @@ static void finish(struct sink_kube *s)
 			"resources published");
 	s->wrote = s->dirty = s->refused = s->unsure = false;
 	free(take_ptr(s->mirror.writing));
-	s->bump = (struct slice_bump){0};
+	s->bump = (struct slice_bump){};
 	s->pace.failures = 0;
 	drop_plan(s);
 	set_published(s);

@@ -6,7 +6,6 @@
  * brings a goal's allocations nearer to it. docs/architecture.md has both as pictures.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,7 @@
 static void note_pool(const struct address_pool *pool, const struct taken_addresses *taken,
 	struct strlist *to)
 {
-	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), of_node = {0}, both = {0};
+	cleanup_ip_set struct ip_set ranges = address_pool_set(pool), of_node = {}, both = {};
 	cleanup_free char *answers =
 		taken_describe_answers(taken, pool->address_space, &ranges, TAKEN_SKIP_MS);
 	char first[IP_TEXT_SIZE];

@@ -89,7 +89,7 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
 	struct netns_guard guard = guard_request(s, row);
 	struct udp_answers answers = answers_of_sandbox(s, row->sandbox_id, NULL);
-	struct netns_verify kept = {0};
+	struct netns_verify kept = {};
 	struct netns_inspect request = {.kept = &kept,
 		.peer = d->request.destination,
 		.connection = d->request.connection,

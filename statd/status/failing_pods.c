@@ -59,7 +59,7 @@ void failing_devices_find(const struct statd *s, struct failing_devices *ret)
 {
 	size_t max = 0;
 
-	*ret = (struct failing_devices){0};
+	*ret = (struct failing_devices){};
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		const struct problem *problem = row_failure_in(&s->tables, row);
 		const struct pool *pool;
@@ -117,7 +117,7 @@ static size_t count_pods(const struct failing_device *devices, size_t n)
 static struct failing_devices find_whole_parent(const struct statd *s,
 	const struct failing_devices *list, const struct failing_device *one)
 {
-	struct failing_devices all = {0};
+	struct failing_devices all = {};
 	size_t n_running = 0;
 
 	if (!*one->parent || failure_cause_find(one->cause)->is_of_pod)
@@ -132,7 +132,7 @@ static struct failing_devices find_whole_parent(const struct statd *s,
 		n_running += str_equal(parent, one->parent);
 	}
 	return all.n == n_running && count_pods(all.v, all.n) > 1 ? all
-								  : (struct failing_devices){0};
+								  : (struct failing_devices){};
 }
 
 /* The caller frees the result. */

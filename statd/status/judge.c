@@ -60,7 +60,7 @@ static void judge_pods(struct statd *s, bool lacks_more, struct lacks *to, struc
 /* If one lack has no code, the operator must compare the messages. */
 static void set_lacks(const struct lacks *lacks, struct verdict *ret)
 {
-	cleanup_strlist struct strlist messages = {0};
+	cleanup_strlist struct strlist messages = {};
 
 	lacks_add_messages(lacks, &messages);
 	ret->message = strlist_join(&messages, "; ");
@@ -93,8 +93,8 @@ static void judge_known_routers(struct statd *s, struct verdict *ret)
 void judge_config(void *ctx, struct verdict *ret)
 {
 	struct statd *s = ctx;
-	cleanup_lacks struct lacks lacks = {0}, of_networks = {0}, all = {0};
-	cleanup_strlist struct strlist empty = {0};
+	cleanup_lacks struct lacks lacks = {}, of_networks = {}, all = {};
+	cleanup_strlist struct strlist empty = {};
 	size_t n_lasting;
 	bool lacks_more;
 

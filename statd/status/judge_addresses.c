@@ -35,7 +35,7 @@ static void add_kept_ranges(const struct statd *s, struct ip_set *to)
 static bool only_frees_spare(const struct statd *s, const struct ip_set *in_use)
 {
 	const struct ip_set *reported = &s->cluster.object.in_use;
-	cleanup_ip_set struct ip_set freed = {0};
+	cleanup_ip_set struct ip_set freed = {};
 
 	if (in_use->n == 0 || ip_set_count_common(in_use, reported) != ip_set_count(in_use))
 		return false;
@@ -60,7 +60,7 @@ static void remove_lost_addresses(const struct statd *s, struct ip_set *in_use)
 {
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		cleanup_ip_set struct ip_set lost =
-			row_is_from_boot(row) ? row_lost_addresses(s, row) : (struct ip_set){0};
+			row_is_from_boot(row) ? row_lost_addresses(s, row) : (struct ip_set){};
 
 		ip_set_remove(in_use, &lost);
 	}
@@ -80,7 +80,7 @@ static json_t *encode_spans(const struct ip_set *addresses)
 /* The operator gives an address to another node if it is not in this list. So omit the list until all claims are known. */
 static void judge_in_use(const struct statd *s, struct verdict *ret)
 {
-	cleanup_ip_set struct ip_set in_use = {0}, skipped = {0};
+	cleanup_ip_set struct ip_set in_use = {}, skipped = {};
 
 	if (!s->ready || s->has_unreadable || s->broken.n > 0)
 		return;
@@ -133,7 +133,7 @@ static void look_up_if_due(struct statd *s, struct address_want *want)
 
 static void judge_wants(struct statd *s, struct verdict *ret)
 {
-	cleanup_strlist struct strlist subnets = {0};
+	cleanup_strlist struct strlist subnets = {};
 
 	address_wants_subnets(&s->address_turns.wants, &s->config.spec.address_pools, &subnets);
 	ret->wanted = json_array();

@@ -96,7 +96,7 @@ void query_list(void *ctx, struct rpc_call *call, const void *request, int *fds 
 void query_monitors(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
 	struct statd *s = ctx;
-	struct monitors_result r = {0};
+	struct monitors_result r = {};
 
 	r.monitors.v = xcalloc(table_count(s->tables.monitors), sizeof(*r.monitors.v));
 	TABLE_FOR_EACH (row, s->tables.monitors)
@@ -277,7 +277,7 @@ void query_missing(const struct statd *s, struct lacks *missing)
 
 static void add_lacks(const struct statd *s, void (*find)(const struct statd *s, struct lacks *to), struct strlist *to)
 {
-	cleanup_lacks struct lacks lacks = {0};
+	cleanup_lacks struct lacks lacks = {};
 
 	find(s, &lacks);
 	lacks_add_messages(&lacks, to);
@@ -591,7 +591,7 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 {
 	struct statd *s = ctx;
 	const struct pool_list *pools = &s->config.spec.pools;
-	struct pools_result r = {0};
+	struct pools_result r = {};
 
 	r.pools.v = xcalloc(pools->pools.n, sizeof(*r.pools.v));
 	for (size_t i = 0; i < pools->pools.n; i++) {

@@ -100,7 +100,7 @@ static void put_durations(const struct scraping *to)
 
 static void put_faults(const struct scraping *to)
 {
-	unsigned n[FAULT_MAX] = {0};
+	unsigned n[FAULT_MAX] = {};
 
 	TABLE_FOR_EACH (at, to->s->tables.devices) {
 		const struct device_row *row = device_row_of(at);
@@ -114,7 +114,7 @@ static void put_faults(const struct scraping *to)
 
 static void put_problem_kinds(const struct scraping *to)
 {
-	unsigned n[PROBLEM_MAX] = {0};
+	unsigned n[PROBLEM_MAX] = {};
 
 	TABLE_FOR_EACH (at, to->s->tables.allocations)
 		for (size_t i = 0; i < alloc_row_of(at)->problems.n; i++)
@@ -337,19 +337,19 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 	} rows[] = {
 		{{"netclaim_build_info", METRIC_GAUGE, {"version"}, "The version of statd; always 1."},
 			.put = put_build_info},
-		{{"netclaim_ready", METRIC_GAUGE, {0},
+		{{"netclaim_ready", METRIC_GAUGE, {},
 			 "Whether statd accepts claims and pods. Absent on a node without a configuration."},
 			.put = put_ready},
-		{{"netclaim_api_server_usable", METRIC_GAUGE, {0},
+		{{"netclaim_api_server_usable", METRIC_GAUGE, {},
 			 "Whether the API server accepts statd's requests. It becomes 0 about 15 seconds after they began to fail. Absent without a cluster."},
 			.put = put_api_server},
-		{{"netclaim_credential_expiry_timestamp_seconds", METRIC_GAUGE, {0},
+		{{"netclaim_credential_expiry_timestamp_seconds", METRIC_GAUGE, {},
 			 "When the token or client certificate of statd's kubeconfig expires, in seconds since 1970. Absent if it states no end, and for the token of a pod."},
 			.put = put_credential_expiry},
-		{{"netclaim_credential_renewing", METRIC_GAUGE, {0},
+		{{"netclaim_credential_renewing", METRIC_GAUGE, {},
 			 "Whether statd renews that credential. It is 0 if the last attempt failed, and for all but a token that is bound to a Node."},
 			.put = put_credential_renews},
-		{{"netclaim_config_fields_hidden", METRIC_GAUGE, {0},
+		{{"netclaim_config_fields_hidden", METRIC_GAUGE, {},
 			 "Whether the API server hides fields of the node's configuration."},
 			.put = put_fields_hidden},
 		{{"netclaim_operations_total", METRIC_COUNTER, {"operation", "result"},
@@ -358,7 +358,7 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_operation_duration_seconds", METRIC_HISTOGRAM, {"operation"},
 			 "The time from a call of the kubelet or the runtime to its answer, including failed calls."},
 			.put = put_durations},
-		{{"netclaim_flows_in_flight", METRIC_GAUGE, {0},
+		{{"netclaim_flows_in_flight", METRIC_GAUGE, {},
 			 "Operations that are running, including those that statd started itself."},
 			.value = (double)to->s->n_jobs},
 		{{"netclaim_devices", METRIC_GAUGE, {"manager", "pool"},
@@ -374,28 +374,28 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_pod_network_failing", METRIC_GAUGE, {"namespace", "pod", "network", "parent", "cause"},
 			 "Devices of a running pod whose network fails. Absent for all other pods."},
 			.put = put_failing_pods},
-		{{"netclaim_watch_looks_total", METRIC_COUNTER, {0}, "Looks of the watch at an attached device."},
+		{{"netclaim_watch_looks_total", METRIC_COUNTER, {}, "Looks of the watch at an attached device."},
 			.value = (double)to->s->watch.n_looks},
-		{{"netclaim_watch_probes_total", METRIC_COUNTER, {0}, "Packets of ARP and neighbor discovery that netclaim has sent to check running pods."},
+		{{"netclaim_watch_probes_total", METRIC_COUNTER, {}, "Packets of ARP and neighbor discovery that netclaim has sent to check running pods."},
 			.value = (double)to->s->watch.n_probes},
 		{{"netclaim_device_faults", METRIC_GAUGE, {"fault"}, "Devices with this fault."}, .put = put_faults},
 		{{"netclaim_differences_total", METRIC_COUNTER, {"kind"},
 			 "Differences between the records of statd and the kernel, the managers or the runtime."},
 			.put = put_differences},
-		{{"netclaim_bad_records", METRIC_GAUGE, {0},
+		{{"netclaim_bad_records", METRIC_GAUGE, {},
 			 "Claims whose record cannot be read; their devices stay held."},
 			.value = (double)to->s->broken.n},
-		{{"netclaim_claim_statuses_due", METRIC_GAUGE, {0},
+		{{"netclaim_claim_statuses_due", METRIC_GAUGE, {},
 			 "Claims whose status is not written yet."},
 			.value = (double)status_queue_count(&to->s->status)},
-		{{"netclaim_slices", METRIC_GAUGE, {0}, "ResourceSlices of this node."}, .value = (double)slices_of(to)->n_slices},
-		{{"netclaim_slices_current", METRIC_GAUGE, {0},
+		{{"netclaim_slices", METRIC_GAUGE, {}, "ResourceSlices of this node."}, .value = (double)slices_of(to)->n_slices},
+		{{"netclaim_slices_current", METRIC_GAUGE, {},
 			 "Whether the ResourceSlices match the devices of the node."},
 			.value = slices_of(to)->state == SLICE_SINK_PUBLISHED},
 		{{"netclaim_slice_publications_total", METRIC_COUNTER, {"result"},
 			 "Attempts to bring the ResourceSlices up to date."},
 			.put = put_publications},
-		{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {0},
+		{{"netclaim_slices_last_success_timestamp_seconds", METRIC_GAUGE, {},
 			 "The time of the last successful attempt to update the ResourceSlices, in seconds since 1970."},
 			.put = put_last_publication},
 		{{"netclaim_daemon_connected", METRIC_GAUGE, {"daemon"},
@@ -413,16 +413,16 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		{{"netclaim_kube_requests_in_flight", METRIC_GAUGE, {"verb", "resource"},
 			 "Requests to the API server that are under way, including watches."},
 			.put = put_requests_in_flight},
-		{{"process_cpu_seconds_total", METRIC_COUNTER, {0},
+		{{"process_cpu_seconds_total", METRIC_COUNTER, {},
 			 "Processor time of statd, of user and system."},
 			.value = process->cpu_seconds},
-		{{"process_resident_memory_bytes", METRIC_GAUGE, {0}, "Resident memory of statd."},
+		{{"process_resident_memory_bytes", METRIC_GAUGE, {}, "Resident memory of statd."},
 			.value = process->resident_bytes},
-		{{"process_virtual_memory_bytes", METRIC_GAUGE, {0}, "Virtual memory of statd."},
+		{{"process_virtual_memory_bytes", METRIC_GAUGE, {}, "Virtual memory of statd."},
 			.value = process->virtual_bytes},
-		{{"process_open_fds", METRIC_GAUGE, {0}, "Open descriptors of statd."}, .value = process->open_fds},
-		{{"process_max_fds", METRIC_GAUGE, {0}, "The limit of statd's open descriptors."}, .value = process->max_fds},
-		{{"process_start_time_seconds", METRIC_GAUGE, {0}, "When statd started, in seconds since 1970."},
+		{{"process_open_fds", METRIC_GAUGE, {}, "Open descriptors of statd."}, .value = process->open_fds},
+		{{"process_max_fds", METRIC_GAUGE, {}, "The limit of statd's open descriptors."}, .value = process->max_fds},
+		{{"process_start_time_seconds", METRIC_GAUGE, {}, "When statd started, in seconds since 1970."},
 			.value = (double)to->s->started_ms / 1000},
 	};
 

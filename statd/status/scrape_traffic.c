@@ -65,7 +65,7 @@ static void add_labels(const struct traffic_row *row, struct strlist *to)
 void scrape_traffic(const struct traffic_result *traffic, struct buf *out)
 {
 	const struct traffic_row *rows = traffic->allocations.v;
-	cleanup_strlist struct strlist labels = {0};
+	cleanup_strlist struct strlist labels = {};
 	size_t bytes = 0;
 
 	for (size_t i = 0; i < traffic->allocations.n; i++) {

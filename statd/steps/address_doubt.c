@@ -38,7 +38,7 @@ static bool is_of_range(const struct goal *g, const struct allocation *a, size_t
 /* The span from the first to the last address that the pool has in this subnet. */
 static struct ip_span span_of_ranges(const struct address_pool *pool, struct ip_span subnet)
 {
-	cleanup_ip_set struct ip_set all = {0}, own = {0};
+	cleanup_ip_set struct ip_set all = {}, own = {};
 
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges) {
 		cleanup_ip_set struct ip_set set = address_range_set(range);
@@ -64,7 +64,7 @@ static void add_witness(
 void address_doubt_begin(struct goal *g, struct allocation *a, size_t i, const char *mac,
 	const struct err *failure)
 {
-	struct ip_span subnet = {0}, range = {0};
+	struct ip_span subnet = {}, range = {};
 	unsigned distance = 0;
 
 	a->search.doubt = NEW(struct address_doubt, .at = i, .failure = *failure);

@@ -94,7 +94,7 @@ struct udp_answers answers_of_sandbox(
 	const struct statd *s, const char *sandbox_id, const struct alloc_row *without)
 {
 	const struct udp_answers *last = last_report(s, sandbox_id);
-	struct udp_answers all = {0};
+	struct udp_answers all = {};
 
 	for (size_t i = 0; last && i < last->direct.n; i++)
 		strmap_set(&all.direct, last->direct.v[i].key, last->direct.v[i].value);
@@ -137,7 +137,7 @@ static void take_outcome(struct goal *g, struct allocation *a, const struct err 
 			report_lack(g, &row, text);
 	}
 	if (!err)
-		row.answers->is_due = (struct rec_bool){0};
+		row.answers->is_due = (struct rec_bool){};
 	if (!err && row.answers->addresses.n == 0 && !last_report(g->s, row.sandbox_id)) {
 		const struct udp_answers rest = {.fence = row.answers->fence};
 

@@ -97,7 +97,7 @@ static void leave_to_attach(struct goal *g, struct allocation *a, bool is_listen
 void address_probe_resume(struct goal *g, struct allocation *a)
 {
 	const struct address_probe *stored = allocation_row(g, a)->probe;
-	struct address_probe probe = stored ? *stored : (struct address_probe){0};
+	struct address_probe probe = stored ? *stored : (struct address_probe){};
 	const int64_t listened_ms = wall_ms() - probe.since_ms.v;
 
 	if (!stored)
@@ -114,7 +114,7 @@ void address_probe_resume(struct goal *g, struct allocation *a)
 				: N_ROUNDS - 1;
 		a->due |= DUE(STEP_LISTEN);
 	}
-	probe.since_ms = (struct rec_int){0};
+	probe.since_ms = (struct rec_int){};
 	store_probe(g, a, &probe);
 }
 
@@ -369,7 +369,7 @@ static void call_netnsd(struct goal *g, struct allocation *a, int netns_fd)
 		.listen_ms = {is_on_node ? (int64_t)listen_ms : PROBE_LISTEN_MS, true},
 		.shares_mac = {!is_on_node && row->prepared->shares_mac.v, true},
 		.trusts_entries = {true, true}};
-	struct device_ask all = {0};
+	struct device_ask all = {};
 
 	list_questions(g, a, &all);
 	for (size_t i = 0; i < all.addresses.n; i++) {

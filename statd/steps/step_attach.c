@@ -153,7 +153,7 @@ static void take_answer(struct goal *g, struct allocation *a,
 		filter_bandwidth(&row).set && !filter_present(&row).anti_spoofing.set)
 		a->due |= DUE(STEP_GUARD);
 	if (row.attached_ms.set)
-		row.has_left = (struct rec_bool){0};
+		row.has_left = (struct rec_bool){};
 	/* The IPv6 sysctls become due with this answer: they do not exist until the manager has raised the MTU. */
 	if (stage == LINK_IN_USE && row.change &&
 		strlist_has(&row.change->paths, CHANGE_IPV6_RESET))
@@ -244,7 +244,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	const bool may_be_there =
 		a->was_there || attach_mode(&request) != ATTACH_ENTER || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
-	struct link_change removal = {0};
+	struct link_change removal = {};
 	int fds[2];
 
 	alloc.view = row->view;
@@ -318,7 +318,7 @@ void step_attach(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const struct link_facts facts = link_facts_of(g->s, row);
 	struct device_attach request = attach_request(ATTACH_ENTER);
-	struct name_list names = {0};
+	struct name_list names = {};
 
 	a->is_kept_down =
 		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
@@ -387,7 +387,7 @@ void step_update(struct goal *g, struct allocation *a)
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool gets_address = a->stage != LINK_IN_USE && gets_leased_address(row);
 	struct device_attach request = attach_request(ATTACH_UPDATE);
-	struct device_probe probe = {0};
+	struct device_probe probe = {};
 	struct err err;
 
 	if (link_was_in_use(a)) {

@@ -89,7 +89,7 @@ bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a)
 void step_check(struct goal *g, struct allocation *first)
 {
 	const enum peer_role manager = allocation_manager(g, first);
-	struct name_list request = {0};
+	struct name_list request = {};
 	int fds[2];
 
 	if (name_is_checked_by_attach(g, first))

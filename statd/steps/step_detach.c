@@ -44,7 +44,7 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 		row_forget_files(&row);
 		free(take_ptr(row.mac));
 		strlist_fini(&row.addresses);
-		row.attached_ms = (struct rec_int){0};
+		row.attached_ms = (struct rec_int){};
 		row.has_left = (struct rec_bool){true, true};
 		row.left_ms = (struct rec_int){wall_ms(), true};
 		row.state.v = a->before = STATE_PREPARED;
@@ -75,7 +75,7 @@ void detach_failed(struct goal *g, struct allocation *a, const struct err *err)
 		/* the link may be down, renamed or on the host by now */
 		if (row.attached_ms.set)
 			allocation_changes_status(a, STATUS_DELAY_MS);
-		row.attached_ms = (struct rec_int){0};
+		row.attached_ms = (struct rec_int){};
 		strlist_fini(&row.addresses);
 	}
 	if (!a->has_failed) /* else the row shows why its attach was undone */

@@ -154,7 +154,7 @@ static void on_namespace(struct goal *g, struct allocation *a, const struct err 
 
 void step_visit(struct goal *g, struct allocation *a)
 {
-	const struct empty nothing = {0};
+	const struct empty nothing = {};
 	struct err err;
 
 	if (a->due & DUE(STEP_ASK_ALONE))
@@ -210,7 +210,7 @@ void step_visit_attach(struct goal *g, struct allocation *a)
 	int fds[2];
 
 	alloc.config = config_without_addresses(row->config, &bare);
-	bare.interface.stays_down = (struct rec_bool){0};
+	bare.interface.stays_down = (struct rec_bool){};
 	if (mac)
 		bare.interface.mac = mac;
 	allocation_fds(g, a, fds);
@@ -247,7 +247,7 @@ void step_packet_socket(struct goal *g, struct allocation *a)
 	cleanup_free char *mac = mac_of_guest(a, row);
 	const struct netns_socket request = {.protocol = {NETNS_DHCP, true},
 		.if_name = row->pod_if_name,
-		.ifindex = has_index ? row->link->ifindex : (struct rec_int){0},
+		.ifindex = has_index ? row->link->ifindex : (struct rec_int){},
 		.has_frames = {mac != NULL, mac != NULL}};
 	const int netns_fd = sandbox_netns(&g->s->sandboxes, row->sandbox_id);
 
@@ -461,8 +461,8 @@ void new_lease_postpone(struct goal *g, struct allocation *a, const struct err *
  * did not have before. */
 static struct ip_set addresses_of_node(const struct statd *s, const struct alloc_row *row)
 {
-	struct ip_set set = {0};
-	struct ip own = {0};
+	struct ip_set set = {};
+	struct ip own = {};
 
 	taken_add_node(&s->address_turns.taken, &set);
 	if (taken_is_next_hop(&s->address_turns.taken, lease_known_address(row)) &&
@@ -477,7 +477,7 @@ static int check_new_lease(const struct statd *s, const struct alloc_row *row,
 {
 	cleanup_ip_set struct ip_set of_node = addresses_of_node(s, row);
 	const struct alloc_row *rival = row_find_rival(s, row, address);
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	(void)ip_parse(address, &ip);
 	if (rival || ip_set_has(&of_node, ip)) {
@@ -615,7 +615,7 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.seconds = method == API_ADDRESS_RENEW ? seconds_of(g->s, row)
-						       : (struct rec_int){0},
+						       : (struct rec_int){},
 		.terms = learnt_of(row->config)->lease_terms,
 		.is_withheld = {method == API_ADDRESS_RENEW &&
 					config_withholds_lease(row->config),
@@ -655,7 +655,7 @@ static void add_remembered(
 	const struct statd *s, const struct alloc_row *row, struct address_device *to)
 {
 	to->address = remembered_find_lease(&s->address_turns.remembered, row);
-	to->seconds = (struct rec_int){0}; /* so it is not used without an answer */
+	to->seconds = (struct rec_int){}; /* so it is not used without an answer */
 }
 
 void step_lease(struct goal *g, struct allocation *a)
@@ -674,7 +674,7 @@ void step_lease(struct goal *g, struct allocation *a)
 		.terms = learnt_of(row->config)->lease_terms,
 		.vlan = {alloc_row_host_vlan(row), alloc_row_host_vlan(row) > 0},
 	};
-	cleanup_ip_set struct ip_set of_node = {0};
+	cleanup_ip_set struct ip_set of_node = {};
 
 	row_rival_addresses(g->s, row, &request.taken);
 	if (a->search.n_skipped > 0)
@@ -700,7 +700,7 @@ void step_release(struct goal *g, struct allocation *a)
 void step_renew(struct goal *g, struct allocation *a)
 {
 	struct address_seek seek = {.declined = a->declined};
-	cleanup_ip_set struct ip_set of_node = {0};
+	cleanup_ip_set struct ip_set of_node = {};
 
 	a->is_seeking = lease_is_sought(g->s, allocation_row(g, a));
 	if (a->is_seeking)

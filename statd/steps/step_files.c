@@ -53,7 +53,7 @@ static void set_written(struct goal *g, struct node_claim *claim, bool is_attach
 		if (a->claim != claim || a->aim == AIM_NONE)
 			continue;
 		allocation_take(g, a, &row);
-		row.files_due = (struct rec_bool){0};
+		row.files_due = (struct rec_bool){};
 		a->due &= ~DUE(STEP_FILES);
 		(void)allocation_put(g, a, &row);
 	}

@@ -167,7 +167,7 @@ static struct rec_int unbridged_link(const struct statd *s, const struct alloc_r
 	const struct row_filter wanted = wanted_of(s, row);
 
 	if (!row->link || !alloc_row_is_on_bridge(row))
-		return (struct rec_int){0};
+		return (struct rec_int){};
 	return wanted.rules.set || wanted.anti_spoofing.set ? row->link->ifindex
 							    : (struct rec_int){0, true};
 }
@@ -265,7 +265,7 @@ void step_filter(struct goal *g, struct allocation *a)
 
 static bool has_autoconf(const struct alloc_row *row)
 {
-	struct netns_sysctl sysctls = {0};
+	struct netns_sysctl sysctls = {};
 	bool is_on = true;
 
 	link_sysctls(row, &sysctls);

@@ -91,7 +91,7 @@ void step_find_lost(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	struct device_attach request = attach_request(ATTACH_UPDATE);
-	struct lost_addresses none = {0};
+	struct lost_addresses none = {};
 
 	if (!restoration_takes_addresses(g, a))
 		return;
@@ -110,7 +110,7 @@ void step_find_lost(struct goal *g, struct allocation *a)
 static const struct strmap_entry *find_rival(
 	const struct statd *s, const struct alloc_row *row, const struct netns_answers *r)
 {
-	const struct next_hops none = {0};
+	const struct next_hops none = {};
 
 	LIST_FOR_EACH (const struct strmap_entry, answer, &r->answers)
 		if (is_rival_host(s, row, row->routers ? &row->routers->hops : &none, answer))

@@ -218,7 +218,7 @@ static struct rec_bool conflict_detection_of(const struct statd *s, const struct
 	const struct address_source source = source_of_row(&s->config.spec, row);
 	const struct address_pool *pool = source.pool ? source.pool : source.of_network;
 
-	return pool ? pool->conflict_detection : (struct rec_bool){0};
+	return pool ? pool->conflict_detection : (struct rec_bool){};
 }
 
 /* Whether other hosts are asked for the address. A dummy link has none of its own to ask. */

@@ -116,7 +116,7 @@ static void find_different(struct goal *g, struct allocation *a, const int *fds)
 	const struct row_filter present = filter_present(row);
 	const struct link_facts facts = link_facts_of(g->s, row);
 	struct netns_guard guard = guard_request(g->s, row);
-	struct netns_inspect request = {0};
+	struct netns_inspect request = {};
 	struct filter_request filter;
 
 	filter_request_init(g->s, row, &filter);

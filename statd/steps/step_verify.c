@@ -96,7 +96,7 @@ void allocation_set_lost(struct goal *g, struct allocation *a, const char *why)
 	(void)problem_set(&row, PROBLEM_IMPAIRED, NULL);
 	(void)problem_set(&row, PROBLEM_OUTDATED, NULL);
 	row.state.v = a->before = row_is_in_a_sandbox(&row) ? STATE_ATTACHING : STATE_HELD;
-	row.attached_ms = (struct rec_int){0};
+	row.attached_ms = (struct rec_int){};
 	if (!config_is_member(row.config))
 		strlist_fini(&row.addresses);
 	if (allocation_put(g, a, &row))

@@ -6,7 +6,6 @@
  * Without an API server these functions do nothing.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct claim_ref;

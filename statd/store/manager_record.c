@@ -38,7 +38,7 @@ struct packed *manager_record_read(const struct records *r, const struct manager
 {
 	cleanup_free char *name = xasprintf("%s.json", manager->program);
 	cleanup_close int fd = -1;
-	struct manager_file file = {0};
+	struct manager_file file = {};
 	struct packed *record;
 	struct err err;
 

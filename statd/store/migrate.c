@@ -69,14 +69,14 @@ static void add_note(const char *note, struct alloc_row *row)
 	cleanup_free char *own =
 		len > strlen(SEPARATOR) ? xmemdup0(note, len - strlen(SEPARATOR)) : NULL;
 
-	problem_put(row, PROBLEM_NO_LEASE, lease, (struct rec_int){0});
+	problem_put(row, PROBLEM_NO_LEASE, lease, (struct rec_int){});
 	if (!is_note_of_success(note))
-		problem_put(row, PROBLEM_INCOMPLETE, own, (struct rec_int){0});
+		problem_put(row, PROBLEM_INCOMPLETE, own, (struct rec_int){});
 }
 
 static void add_silence(const json_t *old, struct alloc_row *row)
 {
-	struct problem silence = {0};
+	struct problem silence = {};
 	struct err ignored;
 
 	if (old && row->state.v == STATE_ATTACHED &&
@@ -89,7 +89,7 @@ static void add_silence(const json_t *old, struct alloc_row *row)
 static void add_problems(const json_t *old, struct alloc_row *row)
 {
 	cleanup_free char *failure = take_ptr(row->problem);
-	const struct rec_int unknown = {0};
+	const struct rec_int unknown = {};
 
 	if (failure)
 		problem_put(row,

@@ -135,7 +135,7 @@ static int open_dir(int at, const char *path, const struct identity *owner, gid_
 static int for_each_entry(int dir,
 	void (*each)(void *ctx, int dir, const char *entry), void *ctx, struct err *err)
 {
-	cleanup_strlist struct strlist entries = {0};
+	cleanup_strlist struct strlist entries = {};
 	int rc = file_list(dir, &entries, err);
 
 	for (size_t i = 0; rc == 0 && i < entries.n; i++)
@@ -358,10 +358,10 @@ static bool is_passing(const struct err *err)
 static void read_entry(void *ctx, int dir, const char *entry)
 {
 	size_t len = strlen(entry), suffix = strlen(SUFFIX);
-	struct claim_record record = {0};
+	struct claim_record record = {};
 	struct reading *reading = ctx;
 	cleanup_free char *uid = NULL;
-	cleanup_strlist struct strlist devices = {0};
+	cleanup_strlist struct strlist devices = {};
 	struct err err = ERR_INIT;
 
 	if (file_is_temporary(entry, SUFFIX)) {

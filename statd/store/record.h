@@ -23,7 +23,6 @@
  * in them; only statd can access claims/ and its files.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/privileges.h"

@@ -256,7 +256,7 @@ void status_queue_write(struct status_queue *q, const struct claim_ref *claim,
 	if (seen) {
 		forget_seen(e);
 		e->seen = *seen;
-		*seen = (struct claim_seen){0};
+		*seen = (struct claim_seen){};
 	}
 	if (done) { /* else an earlier caller may still wait */
 		e->done = done;

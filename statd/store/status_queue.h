@@ -10,7 +10,6 @@
  * record notes that its status is due, so that a restart continues with it.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <uv.h>
 

@@ -125,7 +125,7 @@ static int read_objects(const struct store_dir *s, const char *file, const struc
 	json_t **ret, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s/%s", s->path, file);
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	json_auto_t *objects = json_array();
 
 	if (manifest_read(path, &m, err) < 0 || manifest_check(&m, err) < 0)
@@ -181,7 +181,7 @@ static int merge_status(
 static int each_file(const struct store_dir *s, bool (*is)(const char *name),
 	bool (*each)(void *ctx, const char *file), void *ctx, struct err *err)
 {
-	cleanup_strlist struct strlist files = {0};
+	cleanup_strlist struct strlist files = {};
 
 	if (file_list(s->fd, &files, err) < 0)
 		return err_errno(err, err->sys, "listing %s", s->path);
@@ -519,7 +519,7 @@ static void dir_prune_claims(struct store *base, const char *namespace, const st
 {
 	const struct store_dir *s = container_of(base, struct store_dir, base);
 	cleanup_free char *prefix = xasprintf("%s_", namespace);
-	cleanup_strlist struct strlist files = {0};
+	cleanup_strlist struct strlist files = {};
 	struct err ignored; /* the next start tries again */
 
 	(void)file_list(s->fd, &files, &ignored);
@@ -587,7 +587,7 @@ static bool has_claim(const json_t *claims, const char *namespace, const char *n
 static void check_pod(struct answer *a, const json_t *pod)
 {
 	const char *namespace = metadata_text(pod, "namespace");
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	struct err err;
 
 	if (podclaims_names(pod, &names, &err) < 0) {

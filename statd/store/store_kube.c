@@ -271,7 +271,7 @@ static void on_pod(void *ctx, const json_t *pod)
 	const json_t *meta = json_object_get(pod, "metadata");
 	const char *namespace = json_string_value(json_object_get(meta, "namespace"));
 	const char *name = json_string_value(json_object_get(meta, "name"));
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	struct listing *l = ctx;
 	struct err err;
 

@@ -280,7 +280,7 @@ static bool is_allocated_here(const struct write *w, const json_t *claim)
 static void on_read(struct op *op, const struct err *err, const struct op_answer *answer)
 {
 	const json_t *meta, *devices;
-	struct claim_seen seen = {0};
+	struct claim_seen seen = {};
 	struct write *w = op->ctx;
 
 	if (err) {

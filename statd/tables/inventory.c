@@ -81,7 +81,7 @@ static void put_device(
 	struct tables *tables, const struct report *r, const struct device *device)
 {
 	const struct device_row *old = device_row_get(tables, device->name);
-	struct device_row row = {0};
+	struct device_row row = {};
 	struct err err = ERR_INIT;
 	int outcome;
 

@@ -8,7 +8,6 @@
  * before they report the end of the sandbox.
  */
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "common/base/err.h"

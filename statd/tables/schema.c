@@ -141,7 +141,7 @@ void tables_init(struct tables *tables)
 void tables_fini(struct tables *tables)
 {
 	db_free(tables->db);
-	*tables = (struct tables){0};
+	*tables = (struct tables){};
 }
 
 void schema_alloc_key(

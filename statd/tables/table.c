@@ -119,7 +119,7 @@ static void batch_fini(struct batch *b)
 	free(b->dead_rows);
 	free(b->dead_recs);
 	free(b->changes);
-	*b = (struct batch){0};
+	*b = (struct batch){};
 }
 
 static void touch(struct table *table)
@@ -201,7 +201,7 @@ static void tell_round(struct db *db)
 	db->changed = false;
 	for (struct table *table = db->tables; table; table = table->next) {
 		table->reported = table->open;
-		table->open = (struct batch){0};
+		table->open = (struct batch){};
 	}
 	for (struct table *table = db->tables; table; table = table->next)
 		tell_table(table, revision);

@@ -16,7 +16,6 @@
  * table is a bug.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -84,7 +84,7 @@ static int64_t half_hash_of(const struct strlist *subnets)
  * ServiceCIDRs, and keeps its value while they are unknown. */
 static struct rec_int cluster_hash_of(struct statd *s, const struct alloc_row *row)
 {
-	cleanup_strlist struct strlist addresses = {0};
+	cleanup_strlist struct strlist addresses = {};
 	const struct strlist *nodes = &s->config.node_addresses;
 	int64_t configured, services, of_nodes;
 
@@ -235,7 +235,7 @@ struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *r
 {
 	const struct row_filter wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
 	const struct row_filter present = filter_present(row);
-	struct netns_sysctl sysctls = {0};
+	struct netns_sysctl sysctls = {};
 
 	link_sysctls(row, &sysctls);
 	free(sysctls.settings.v);
@@ -287,7 +287,7 @@ void link_compare(struct goal *g, struct allocation *a)
 
 static void report_update(struct goal *g, const struct alloc_row *row)
 {
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	cleanup_free char *list = NULL, *note = NULL;
 
 	/* A value with if_present is netclaim's own default, or is only being restored. The user has not changed it. */
@@ -322,7 +322,7 @@ static bool turns_advertisements_off(const struct link_change *change)
 void link_change_done(struct goal *g, struct allocation *a)
 {
 	const bool had_problem = problem_find(allocation_row(g, a), PROBLEM_OUTDATED);
-	struct link_change done, rest = {0};
+	struct link_change done, rest = {};
 	struct alloc_row row;
 
 	if (!allocation_row(g, a)->change)
@@ -338,7 +338,7 @@ void link_change_done(struct goal *g, struct allocation *a)
 	}
 	done = *row.change;
 	rest.sysctls = done.sysctls;
-	done.sysctls = (struct link_change){0}.sysctls;
+	done.sysctls = (struct link_change){}.sysctls;
 	*row.change = g->now.step == STEP_SYSCTL ? done : rest;
 	rec_fini(&rec_link_change, g->now.step == STEP_SYSCTL ? &rest : &done);
 	if (row.change->paths.n + row.change->sysctls.n == 0) {

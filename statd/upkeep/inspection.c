@@ -140,7 +140,7 @@ static void end_order(
 {
 	const struct inspection_order order = k->order;
 
-	k->order = (struct inspection_order){0};
+	k->order = (struct inspection_order){};
 	if (order.done)
 		order.done(order.ctx, found, err);
 }
@@ -240,7 +240,7 @@ void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 	const bool is_probed = row->is_probed.v;
 	struct inspection *k;
 
-	row->is_probed = (struct rec_bool){0};
+	row->is_probed = (struct rec_bool){};
 	if (s->stopping || !manager_inspects(row) ||
 		(!config_has_addresses(row->config) && !alloc_row_is_on_bridge(row) &&
 			!row->is_inspection_due.v))
@@ -335,7 +335,7 @@ void inspection_see_change(struct statd *s, const char *key)
 	k = inspect_anew(s, key, URGENCY_NETWORK, CHANGE_PAUSE_MS);
 	k->is_of_change = k->has_warned = true;
 	k->is_suspect = false;
-	k->silence = (struct silence){0};
+	k->silence = (struct silence){};
 	k->pause_ms = FIRST_PAUSE_MS;
 	k->since_ms = ago(SHARING_MS);
 }
@@ -357,7 +357,7 @@ void inspection_withdraw(struct statd *s, const char *key)
 	struct inspection *k = find_inspection(s, key);
 
 	if (k)
-		k->order = (struct inspection_order){0};
+		k->order = (struct inspection_order){};
 }
 
 /* --- the questions ------------------------------------------------------------------------ */
@@ -452,7 +452,7 @@ static void add_answers_of_hops(const struct inspection *k, struct link_findings
 	LIST_FOR_EACH (struct next_hop, hop, &to->next_hops) {
 		const struct next_hop *asked = next_hop_find(&k->answers.hops, hop->address);
 
-		hop->answers = asked ? asked->answers : (struct rec_bool){0};
+		hop->answers = asked ? asked->answers : (struct rec_bool){};
 		str_replace(&hop->mac, asked ? asked->mac : NULL);
 		if (to->ways && hop->answers.set &&
 			str_equal(to->ways->out->gateway, hop->address))
@@ -469,7 +469,7 @@ static void add_answers_of_hops(const struct inspection *k, struct link_findings
 		to->router_unasked = xstrdup(k->answers.why_unasked ? k->answers.why_unasked
 								    : "it has just changed");
 	if (router->answers.v)
-		to->lacks_uplink = (struct rec_bool){0};
+		to->lacks_uplink = (struct rec_bool){};
 }
 
 static void add_rivals(
@@ -479,7 +479,7 @@ static void add_rivals(
 	const struct strmap *sources[] = {&k->answers.rivals, &siblings};
 	const char *why = why_rivals_are_not_asked(k->s, row);
 
-	to->rivals = (struct strmap){0};
+	to->rivals = (struct strmap){};
 	for (size_t i = 0; i < ARRAY_SIZE(sources); i++)
 		LIST_FOR_EACH (const struct strmap_entry, rival, sources[i])
 			if (is_rival_host(k->s, row, &to->next_hops, rival))

@@ -232,7 +232,7 @@ static void set_lack(struct goal *g, struct allocation *a, enum own_part part, c
 	bool is_cut_off)
 {
 	struct upkeep *u = get_upkeep(g->s, a->key);
-	cleanup_strlist struct strlist lacks = {0};
+	cleanup_strlist struct strlist lacks = {};
 	cleanup_free char *text = NULL;
 	bool is_any_cut_off = false;
 	struct alloc_row row;

@@ -79,7 +79,7 @@ static bool can_send(const struct link_findings *found)
 
 void routers_remember(struct alloc_row *row, const struct link_findings *found)
 {
-	struct row_routers now = {0};
+	struct row_routers now = {};
 
 	if (!can_send(found))
 		return;
@@ -240,7 +240,7 @@ bool routers_make_known(const struct alloc_row *row, const struct link_findings 
 			is_router || (old && old->is_router.v);
 		former = is_router ? find_former_router(row, &entry, known) : NULL;
 		if (former)
-			former->is_router = (struct rec_bool){0};
+			former->is_router = (struct rec_bool){};
 		if (answers || (hop->replaces && !old &&
 				       (is_of_network(row, hop) || router_problem_of(row))))
 			has_changed |= known_routers_set(known, &entry) || former;
@@ -410,7 +410,7 @@ void routers_end_change(struct alloc_row *row)
 {
 	if (!row->routers || (row->change && !problem_find(row, PROBLEM_OUTDATED)))
 		return;
-	row->routers->awaits_verdict = (struct rec_bool){0};
+	row->routers->awaits_verdict = (struct rec_bool){};
 }
 
 bool routers_await_verdict(const struct alloc_row *row)

@@ -112,7 +112,7 @@ static void take_news(struct goal *g, const char *key)
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	if (row.is_cut_off.set && !problem_find(&row, PROBLEM_ALTERED)) { /* after a restart */
-		row.is_cut_off = (struct rec_bool){0};
+		row.is_cut_off = (struct rec_bool){};
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	}
 	(void)allocation_put(g, a, &row);

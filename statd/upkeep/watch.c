@@ -154,7 +154,7 @@ static void on_turn(struct retry *alarm)
 
 static void on_probed(void *ctx, struct probe_result *result)
 {
-	const struct next_hops none = {0};
+	const struct next_hops none = {};
 	struct watched *w = ctx;
 	const struct alloc_row *row = table_get(w->s->tables.allocations, w->key);
 

@@ -61,7 +61,7 @@ static const struct lines_command commands[] = {
 
 int main(void)
 {
-	struct api api = {0};
+	struct api api = {};
 
 	(void)curl_global_init(CURL_GLOBAL_DEFAULT);
 	lines_serve(commands, ARRAY_SIZE(commands), &api);

@@ -284,7 +284,7 @@ static int netlink_open_in(const char *path)
 
 static struct request request_parse(const char *hex)
 {
-	struct request r = {0};
+	struct request r = {};
 	unsigned char *at = (unsigned char *)&r;
 
 	for (size_t i = 0; hex[2 * i] && hex[2 * i + 1] && i < sizeof(r); i++)

@@ -162,7 +162,7 @@ static struct growth fill_part(struct cluster *c, const struct row *row, size_t 
 static struct growth fill_parts(struct cluster *c)
 {
 	const struct row *row = c->w.rows;
-	struct growth sum = {0};
+	struct growth sum = {};
 
 	for (size_t i = 0; i < GROWTHS; i++, row = row->hh.next) {
 		const struct growth took =
@@ -219,7 +219,7 @@ static void add_objects(struct cluster *c, size_t n_nodes, size_t n_networks, bo
 
 static void measure(size_t n_nodes, size_t n_networks, bool is_scattered)
 {
-	struct cluster c = {0};
+	struct cluster c = {};
 	uint64_t begun, first, report, division;
 	size_t bytes, largest;
 	struct growth growth;

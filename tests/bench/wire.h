@@ -6,7 +6,6 @@
  * nothing with the code that is measured.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/util.h"

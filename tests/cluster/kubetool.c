@@ -369,7 +369,7 @@ static const struct privileges privileges = {
 /* Landlock asks for "no new privileges". */
 static int confine(const struct kube_access *access, struct err *err)
 {
-	struct strlist dirs = {0};
+	struct strlist dirs = {};
 	int r;
 
 	kube_access_dirs(access, &dirs);
@@ -405,9 +405,9 @@ static int start(struct tool *tool, const struct options *options, struct err *e
 
 int main(int argc, char **argv)
 {
-	struct options options = {0};
+	struct options options = {};
 	struct err err = ERR_INIT;
-	struct tool tool = {0};
+	struct tool tool = {};
 	int first;
 
 	cli_parse(&cli, argc, argv, &options, &first);

@@ -99,7 +99,7 @@ static int begin(struct tool *tool, int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-	struct tool tool = {0};
+	struct tool tool = {};
 	struct err err;
 	int r;
 

@@ -65,7 +65,7 @@ static int restore(
 
 static int setup(void *ctx UNUSED, struct manager_device *d, struct device *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct nl *host = &d->host->nl;
 
 	if ((nl_link_add(host, d->name, "ifb", NULL, 0, err) < 0 && err->kind != ERR_CONFLICT) ||
@@ -79,7 +79,7 @@ static int setup(void *ctx UNUSED, struct manager_device *d, struct device *ret,
 
 static int free_link(void *ctx UNUSED, struct manager_device *d, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_get_named(&d->host->nl, d->name, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
@@ -111,7 +111,7 @@ int main(int argc, char **argv)
 	static const struct privileges privileges = {.program = "dmgr-ifb",
 		.caps = caps, .n_caps = 1, .files = files, .n_files = 1,
 		.max_fds = 64};
-	struct ifb ifb = {0};
+	struct ifb ifb = {};
 
 	return manager_main(&ops, &ifb, &ifb.host, &privileges, "ifb links.", argc, argv);
 }

@@ -112,7 +112,7 @@ static void restore_own(json_t *tree, json_t *devices, const struct tables *tabl
 {
 	struct restored restored = {.tables = tables};
 	struct err err = ERR_INIT;
-	struct claim claim = {0};
+	struct claim claim = {};
 
 	(void)json_object_set(json_object_get(tree, "status"), "devices", devices);
 	assert(claim_decode(tree, &claim, &err) == 0);
@@ -157,7 +157,7 @@ static void commit(struct tables *tables, const struct plan *plan)
 static void check_result(const struct plan *plan, const struct tables *tables)
 {
 	const struct rec_desc *desc = api_method_info(API_CLAIM_PREPARE)->result;
-	struct claim_prepare_result result, back = {0};
+	struct claim_prepare_result result, back = {};
 	struct err err = ERR_INIT;
 	json_t *tree;
 
@@ -210,9 +210,9 @@ static void prepare(struct tables *tables, const struct claim *claim, json_t *tr
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct restored anything = {0};
+	struct restored anything = {};
 	struct err err = ERR_INIT;
-	struct claim claim = {0};
+	struct claim claim = {};
 	struct tables tables;
 	struct doc *doc;
 

@@ -8,10 +8,10 @@
 
 static void check_result(const struct address_result *result)
 {
-	struct address_result again = {0};
+	struct address_result again = {};
 	cleanup_buf struct buf packed = BUF_INIT;
 	struct err err = ERR_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	assert(result->addresses.n > 0);
 	rec_pack(&rec_address_result, result, &packed);
@@ -23,7 +23,7 @@ static void check_result(const struct address_result *result)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct address_result result = {0};
+	struct address_result result = {};
 	cleanup_buf struct buf output = BUF_INIT;
 	struct err err = ERR_INIT;
 

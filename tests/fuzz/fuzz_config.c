@@ -18,7 +18,7 @@ static void use_pools(const struct node_config *config)
 	static char name[] = "dummy0";
 	const struct device device = {.name = name, .if_name = name, .kernel_if_name = name};
 	const struct pool_list *pools = &config->spec.pools;
-	struct strlist matches = {0};
+	struct strlist matches = {};
 	const struct pool *first = pool_resolve(pools, &manager_dummy, &device, &matches);
 
 	assert((first != NULL) == (matches.n > 0));
@@ -37,7 +37,7 @@ static void use_pools(const struct node_config *config)
 /* All of a small range are given, each once, and each in its subnet. */
 static void use_addresses(const struct address_range *range)
 {
-	cleanup_ip_set struct ip_set given = {0};
+	cleanup_ip_set struct ip_set given = {};
 	cleanup_free char *last = NULL;
 	struct ip_prefix subnet, prefix;
 	struct ip ip;

@@ -14,7 +14,7 @@
 
 static void check_range(const json_t *object)
 {
-	struct address_range range = {0};
+	struct address_range range = {};
 	struct err err;
 
 	assert(rec_decode(&rec_address_range, object, REC_LENIENT, "", NULL, &range, &err) ==
@@ -25,7 +25,7 @@ static void check_range(const json_t *object)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	cleanup_free char *text = xmemdup0(data, size), *name = convert_name(text);
-	cleanup_conversion struct conversion c = {0};
+	cleanup_conversion struct conversion c = {};
 	struct err err;
 
 	assert(check_dns_label(name, &err) == 0 && strlen(name) <= 40);

@@ -14,7 +14,7 @@
 static void check_filter(const json_t *object)
 {
 	json_auto_t *tree = json_object();
-	struct packet_filter filter = {0};
+	struct packet_filter filter = {};
 	struct err err;
 
 	json_copy_member(tree, object, "ingress");
@@ -42,8 +42,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	json_auto_t *networks = json_pack("[{ss}{ss}]", "name", "lan", "name", "other-lan");
 	json_auto_t *definitions = json_pack("{sisi}", "default/lan", 0, "other/lan", 1);
 	json_auto_t *templates = NULL;
-	cleanup_manifest struct manifest m = {0};
-	struct policies all = {0};
+	cleanup_manifest struct manifest m = {};
+	struct policies all = {};
 	struct err err;
 
 	if (manifest_parse("file", (const char *)data, size, &m, &err) < 0)

@@ -31,7 +31,7 @@ static void read_definitions(const struct manifest *m, const struct convert_opti
 	struct converted_networks *all)
 {
 	ARRAY_FOR_EACH (const struct manifest_object, object, m->objects, m->n_objects) {
-		struct definition d = {0};
+		struct definition d = {};
 		struct doc *doc;
 		struct err err;
 
@@ -62,8 +62,8 @@ static void complete_networks(struct converted_networks *all, struct vf_resource
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	cleanup_manifest struct manifest m = {0};
-	struct vf_resources resources = {0};
+	cleanup_manifest struct manifest m = {};
+	struct vf_resources resources = {};
 	struct converted_networks all;
 	struct err err;
 

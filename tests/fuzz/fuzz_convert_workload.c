@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	json_auto_t *object = json_loadb((const char *)data, size, 0, NULL);
 	json_auto_t *networks = json_loads(networks_text, 0, NULL);
-	struct workloads all = {0};
+	struct workloads all = {};
 
 	workloads_read(&all, "file", 1, "Deployment", object, "default");
 	workloads_read(&all, "file", 1, "Pod", object, "default");

@@ -11,10 +11,10 @@
 
 static void check_lease(const struct lease *lease)
 {
-	struct address_result result, again = {0};
+	struct address_result result, again = {};
 	cleanup_buf struct buf packed = BUF_INIT;
 	struct err err = ERR_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	assert(lease->renew_s <= lease->rebind_s && lease->rebind_s <= lease->seconds && lease->renew_s > 0);
 	lease_result(lease, &result);
@@ -29,7 +29,7 @@ static void check_lease(const struct lease *lease)
 /* As an answer in the exchange, and to the client, that it names. */
 static void check_message(const uint8_t *message, size_t len)
 {
-	uint8_t mac[MAC_SIZE] = {0};
+	uint8_t mac[MAC_SIZE] = {};
 	uint32_t exchange = 0;
 	struct answer answer;
 	struct err err = ERR_INIT;

@@ -64,7 +64,7 @@ static void check_object(const struct manifest *m, const struct manifest_object 
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	const unsigned lines = lines_of(data, size);
 	struct err err = ERR_INIT;
 	struct json_text rest, value;

@@ -25,7 +25,7 @@ struct manifests {
 
 static void read_all(const uint8_t *data, size_t size, struct manifests *ret)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	struct err err = ERR_INIT;
 
 	if (manifest_parse(NAME, (const char *)data, size, &m, &err) < 0)
@@ -60,7 +60,7 @@ static void check_mistake(const char *mistake, size_t size)
 static void check_config(const struct device_config *config)
 {
 	json_t *tree = rec_encode(&rec_device_config, config);
-	struct device_config back = {0};
+	struct device_config back = {};
 	struct err err = ERR_INIT;
 
 	assert(rec_decode(&rec_device_config, tree, REC_STRICT, "", NULL, &back, &err) == 0);
@@ -73,8 +73,8 @@ static void check_config(const struct device_config *config)
 static size_t examine_doc(const struct manifests *m, struct doc *doc, bool lenient, size_t size)
 {
 	const struct plan_rules rules = {.driver_name = DRIVER, .warn_unknown = lenient};
-	struct examined examined = {0};
-	struct strlist mistakes = {0};
+	struct examined examined = {};
+	struct strlist mistakes = {};
 	struct err err;
 	size_t n;
 

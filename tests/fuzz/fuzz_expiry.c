@@ -18,7 +18,7 @@ static void check_time(int64_t seconds)
 
 static void try_text(const char *text)
 {
-	cleanup_token_claims struct token_claims claims = {0};
+	cleanup_token_claims struct token_claims claims = {};
 	struct err err = ERR_INIT;
 	int64_t expires_s = 0;
 

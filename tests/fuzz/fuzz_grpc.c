@@ -45,7 +45,7 @@ void dra_rpc_call(struct dra_rpc *rpc UNUSED, enum api_method method,
 
 static void statd_answer(void)
 {
-	const struct claim_prepare_result no_devices = {0};
+	const struct claim_prepare_result no_devices = {};
 	int fds[RPC_MAX_FDS] = {-1, -1, -1, -1};
 	struct err err;
 
@@ -151,7 +151,7 @@ static void start_server(void)
 	t.service.methods = t.methods;
 	t.rpc.statd.loop = &t.loop;
 	dra_init(&t.dra, &t.rpc, &t.files, "networkdriver.cilium.io", "worker-1");
-	health_update(&t.dra.health, &(const struct devices_health){0});
+	health_update(&t.dra.health, &(const struct devices_health){});
 	t.server = grpc_server_new(&t.loop, &fd, &t.service, &t.dra);
 }
 

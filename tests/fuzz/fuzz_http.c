@@ -20,7 +20,7 @@ static void write_page(void *ctx UNUSED, struct buf *body)
 	buf_puts(body, BODY);
 }
 
-static const struct http_page pages[] = {{"/metrics", "text/plain", write_page, NULL}, {0}};
+static const struct http_page pages[] = {{"/metrics", "text/plain", write_page, NULL}, {}};
 
 /* What a request is does not change with what comes after its header. */
 static int check_request(const char *data, size_t size)

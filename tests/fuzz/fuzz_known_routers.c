@@ -7,7 +7,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	cleanup_known_routers struct known_routers first = {0}, again = {0};
+	cleanup_known_routers struct known_routers first = {}, again = {};
 	json_auto_t *array = json_loadb((const char *)data, size, 0, NULL);
 	json_auto_t *written = NULL, *written_again = NULL;
 	struct err err = ERR_INIT;

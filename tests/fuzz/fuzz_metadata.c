@@ -67,7 +67,7 @@ static char *read_file(const char *path)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	cleanup_free char *path = NULL, *once = NULL, *twice = NULL;
-	struct strlist requests = {0};
+	struct strlist requests = {};
 	struct err err = ERR_INIT;
 
 	make_dir();

@@ -22,7 +22,7 @@ static int scan_by_bytes(const uint8_t *data, size_t size, struct mp_scan *scan)
 static void check_round_trip(const json_t *tree)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err = ERR_INIT;
 	json_t *again;
 
@@ -35,8 +35,8 @@ static void check_round_trip(const json_t *tree)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct mp_scan whole = {0}, by_bytes = {0};
-	cleanup_mp_doc struct mp_doc doc = {0};
+	struct mp_scan whole = {}, by_bytes = {};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err = ERR_INIT;
 	json_t *tree;
 	int r = mp_scan(&whole, data, size, RPC_MAX_MESSAGE, &err);

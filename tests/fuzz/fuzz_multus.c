@@ -16,7 +16,7 @@
 /* A network has a name and a namespace, and a failure adds none. */
 static void annotation(const char *text)
 {
-	struct selections found = {0};
+	struct selections found = {};
 	struct err err = ERR_INIT;
 
 	if (selections_parse(text, "default", &found, &err) < 0)
@@ -57,7 +57,7 @@ static void check_order(const struct grants *g)
 
 static void checkpoint(const char *text, size_t len, enum multus_release release)
 {
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err = ERR_INIT;
 
 	if (grants_of_checkpoint(text, len, "u", release, &found, &err) < 0)
@@ -69,7 +69,7 @@ static void checkpoint(const char *text, size_t len, enum multus_release release
 
 static void answer(const void *bytes, size_t len, enum multus_release release)
 {
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err = ERR_INIT;
 	json_t *pods = answer_decode(bytes, len, &err);
 

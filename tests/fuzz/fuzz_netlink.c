@@ -45,10 +45,10 @@ static void check_text(const char *text, size_t size)
 /* What else the kernel lists of a link, and the rules of a namespace. */
 static void list_all(const struct datagram *answer)
 {
-	cleanup_address_list struct address_list addresses = {0};
-	cleanup_route_list struct route_list routes = {0};
-	cleanup_neighbor_list struct neighbor_list neighbors = {0};
-	cleanup_rule_list struct rule_list rules = {0};
+	cleanup_address_list struct address_list addresses = {};
+	cleanup_route_list struct route_list routes = {};
+	cleanup_neighbor_list struct neighbor_list neighbors = {};
+	cleanup_rule_list struct rule_list rules = {};
 	struct err err = ERR_INIT;
 
 	netlink_peer.next = answer;
@@ -71,7 +71,7 @@ static void list_all(const struct datagram *answer)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	const struct datagram answer[] = {{data, size}, {0}};
+	const struct datagram answer[] = {{data, size}, {}};
 	struct ethtool_link eth7 = {.nl = &nl, .family = 20, .name = "eth7"};
 	struct ethtool_bits bits;
 	struct link_info link;
@@ -91,7 +91,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	link_info_fini(&link);
 	netlink_peer.next = answer;
 	(void)nl_link_set_number(&nl, 7, LINK_MTU, 1400, &err);
-	list_all((const struct datagram[]){{data, size}, {data, size}, {0}});
+	list_all((const struct datagram[]){{data, size}, {data, size}, {}});
 	netlink_peer.next = answer;
 	(void)nl_vf_get(&nl, "eth7", 1, &port, &err);
 	netlink_peer.next = answer;

@@ -39,7 +39,7 @@ static char *claim_of(void *ctx UNUSED, const char *source)
 
 static void use_claims(enum nri_event event, const struct strlist *claims)
 {
-	struct strlist all = {0};
+	struct strlist all = {};
 
 	assert(event == NRI_CREATE || claims->n == 0);
 	assert(claims->n <= CLAIMS_MAX);
@@ -91,8 +91,8 @@ static void answer_event(struct plugin *p, uint64_t ticket, enum answer answer)
 
 static void use_container(const struct nri_container *container)
 {
-	cleanup_strlist struct strlist found = {0};
-	struct strmap nodes = {0};
+	cleanup_strlist struct strlist found = {};
+	struct strmap nodes = {};
 
 	for (size_t i = 0; i < container->requests.n; i++)
 		assert(strchr(container->requests.v[i], '/'));
@@ -144,9 +144,9 @@ static size_t count_messages(struct ttrpc_reader *reader)
 
 static void check_said(const struct buf *out)
 {
-	struct ttrpc_reader calls = {0}, replies = {0};
+	struct ttrpc_reader calls = {}, replies = {};
 	const uint8_t *at = (const uint8_t *)out->data;
-	struct mux mux = {0};
+	struct mux mux = {};
 	struct mux_piece piece;
 	size_t len = out->len;
 	struct err err;

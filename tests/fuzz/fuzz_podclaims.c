@@ -12,7 +12,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct strlist names = {0};
+	struct strlist names = {};
 	struct err err = ERR_INIT;
 	struct doc *doc;
 

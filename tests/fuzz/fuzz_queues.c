@@ -16,9 +16,9 @@ static void set_up(void)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	const struct datagram answer[] = {{data, size}, {0}};
+	const struct datagram answer[] = {{data, size}, {}};
 	struct queue_lease lease = {.ifindex = 3};
-	struct queue_list list = {0};
+	struct queue_list list = {};
 	struct err err = ERR_INIT;
 
 	if (!q.nl.sock)

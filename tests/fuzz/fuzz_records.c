@@ -76,7 +76,7 @@ static void check_wire_round_trip(const struct rec_desc *desc, const void *rec)
 {
 	cleanup_free void *again = xcalloc(1, desc->size);
 	cleanup_buf struct buf bytes = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err = ERR_INIT;
 
 	rec_pack(desc, rec, &bytes);
@@ -110,7 +110,7 @@ static void decode(const struct rec_desc *desc, const json_t *tree, const msgpac
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const struct rec_desc *desc;
 	struct err err = ERR_INIT;
 	json_t *input;

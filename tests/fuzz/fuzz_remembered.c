@@ -11,9 +11,9 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	cleanup_remembered struct remembered first = {0}, again = {0};
+	cleanup_remembered struct remembered first = {}, again = {};
 	cleanup_free char *text = NULL, *text_again = NULL;
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 	struct err err = ERR_INIT;
 	struct ip ip;
 	bool has_oldest;

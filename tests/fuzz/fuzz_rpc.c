@@ -111,7 +111,7 @@ static void send_all(int to, struct input in, size_t n_fds)
 	union {
 		char bytes[CMSG_SPACE(sizeof(int) * MAX_FDS)];
 		struct cmsghdr head;
-	} control = {0};
+	} control = {};
 	struct iovec iov = {(void *)(uintptr_t)in.data, in.size};
 	struct msghdr msg = {.msg_iov = &iov, .msg_iovlen = 1};
 
@@ -134,8 +134,8 @@ static void send_all(int to, struct input in, size_t n_fds)
 static void check_said(int from)
 {
 	cleanup_buf struct buf said = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
-	struct mp_scan scan = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
+	struct mp_scan scan = {};
 	struct err err = ERR_INIT;
 	char bytes[4096];
 	ssize_t n;
@@ -147,7 +147,7 @@ static void check_said(int from)
 			return;
 		assert(mp_check(mp_open(&doc, said.data, scan.at), &err) == 0);
 		buf_shift(&said, scan.at);
-		scan = (struct mp_scan){0};
+		scan = (struct mp_scan){};
 	}
 }
 

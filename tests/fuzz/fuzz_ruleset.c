@@ -31,10 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct connection connection = {.port = {80, (size & 8) == 0}};
 	const struct netns_inspect request = {
 		.peer = ways.address, .connection = &connection, .ways = &ways};
-	cleanup_ruleset struct ruleset r = {0};
+	cleanup_ruleset struct ruleset r = {};
 	struct example_packet packets[MAX_EXAMPLE_PACKETS];
 	const size_t n = example_packets(&request, IPPROTO_TCP, packets);
-	struct netns_findings found = {0};
+	struct netns_findings found = {};
 	cleanup_free bool *filled = xcalloc(size + 1, sizeof(*filled));
 	struct err err;
 

@@ -19,8 +19,8 @@ static void make_plan(const struct slice_mirror *mirror)
 {
 	size_t n_records, n_hints = 0, slices[MAX_DEVICES];
 	struct slice_record **records = slice_mirror_list(mirror, &n_records);
-	struct slice_hint hints[MAX_DEVICES] = {{0}};
-	uint64_t names[MAX_DEVICES] = {0};
+	struct slice_hint hints[MAX_DEVICES] = {{}};
+	uint64_t names[MAX_DEVICES] = {};
 	struct slice_plan plan;
 
 	slice_plan_match(&plan, records, n_records, slice_count(MAX_DEVICES),

@@ -20,7 +20,7 @@
 /* The device that says so. */
 static void read_device(const struct device *device)
 {
-	struct vf_state state = {0}, back = {0};
+	struct vf_state state = {}, back = {};
 	struct device again;
 	struct err err = ERR_INIT;
 
@@ -42,7 +42,7 @@ static void read_state(const uint8_t *data, size_t size)
 {
 	json_t *tree = json_loadb((const char *)data, size, JSON_REJECT_DUPLICATES, NULL);
 	const char *addr = json_string_value(json_object_get(tree, "Addr"));
-	struct device device = {0};
+	struct device device = {};
 	char name[PCI_ADDR_SIZE] = "0000-03-00-1";
 
 	if (json_is_object(tree)) {

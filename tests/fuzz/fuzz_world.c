@@ -43,7 +43,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct rollout_limits limits = {.max_busy = 10, .is_percent = true, .deadline_ms = 1000};
 	const char *at = (const char *)data, *end = at + size;
-	struct world world = {0};
+	struct world world = {};
 
 	for (int i = 0; i < SOURCES; i++) {
 		world_begin(&world, (enum source)i);

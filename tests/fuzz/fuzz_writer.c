@@ -54,7 +54,7 @@ static void make_places(void)
 static void check_place(const struct place *place)
 {
 	cleanup_close int dir = open(place->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct strlist entries = {0};
+	struct strlist entries = {};
 	struct stat st;
 	struct err err;
 

@@ -291,7 +291,7 @@ static int describe(const struct privileges *p)
 
 int main(int argc, char **argv)
 {
-	struct file_place places[MAX_PLACES + 1] = {0};
+	struct file_place places[MAX_PLACES + 1] = {};
 	const struct program *p;
 	int i = 2;
 	long version;

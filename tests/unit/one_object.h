@@ -7,7 +7,7 @@
 static inline int manifest_parse_one(const char *name, const char *text, size_t len,
 	const struct json_mask *mask, const char *owner, struct doc **ret, struct err *err)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 
 	if (manifest_parse(name, text, len, &m, err) < 0 || manifest_check(&m, err) < 0)
 		return -1;

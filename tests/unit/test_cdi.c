@@ -89,7 +89,7 @@ static bool is_there(const char *entry)
 static size_t count_entries(void)
 {
 	cleanup_close int dir = open(t.dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct strlist entries = {0};
+	struct strlist entries = {};
 	size_t n;
 
 	ck_assert_int_eq(file_list(dir, &entries, &t.err), 0);

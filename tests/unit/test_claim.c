@@ -117,7 +117,7 @@ static void read_claim(const struct parts *p, struct claim *ret)
 	json_t *tree = tree_of(text);
 	struct err err = ERR_INIT;
 
-	*ret = (struct claim){0};
+	*ret = (struct claim){};
 	ck_assert_msg(claim_decode(tree, ret, &err) == 0, "%s", err.message);
 	json_decref(tree);
 }
@@ -353,7 +353,7 @@ static const struct acceptance {
 	struct parts of;
 	const char *config; /* of the first item */
 } acceptances[] = {
-	{{0}, "{}"},
+	{{}, "{}"},
 	{{.results = OTHERS("gpu") ", " NET}, "{}"},
 	{{.results = "7, null, {}, " NET}, "{}"},
 	{{.results = MONITOR("mon", "held0") ", " NET ", " MONITOR("all", "dummy0"), .configs = CONFIG("", "'podIfName': 'n'")},
@@ -447,8 +447,8 @@ static void insert_planned(
 static void check_result(const struct plan *plan)
 {
 	const struct rec_desc *desc = api_method_info(API_CLAIM_PREPARE)->result;
-	struct claim_prepare_result result, back = {0};
-	struct strlist keys = {0};
+	struct claim_prepare_result result, back = {};
+	struct strlist keys = {};
 	struct err err = ERR_INIT;
 	json_t *tree;
 
@@ -632,7 +632,7 @@ START_TEST(test_parameters_too_big_for_the_status)
 {
 	cleanup_free char *value = xcalloc(1, 4096);
 	cleanup_free char *configs = NULL;
-	struct parts parts = {0};
+	struct parts parts = {};
 	struct err err = ERR_INIT;
 	struct claim claim;
 	struct plan plan;
@@ -903,7 +903,7 @@ END_TEST
 START_TEST(test_replaced_or_not_allocated)
 {
 	const struct plan_rules rules = {.driver_name = DRIVER, .node_name = NODE};
-	const struct parts parts = {0};
+	const struct parts parts = {};
 	struct err err = ERR_INIT;
 	struct claim claim;
 	struct plan plan;
@@ -955,7 +955,7 @@ START_TEST(test_restore_is_lenient)
 	json_t *config_tree = tree_of(config_text), *tree = tree_of(claim_text);
 	struct node_config config;
 	struct err err = ERR_INIT;
-	struct claim claim = {0};
+	struct claim claim = {};
 	size_t rows = 0;
 
 	ck_assert_int_eq(config_decode(config_tree, NULL, NULL, &config, &err), 0);

@@ -322,8 +322,8 @@ static char *outcome_text(int rc, const struct err *err, const struct device_con
 
 static void assert_skipped(const struct node *n, const char *name, const char *wanted)
 {
-	cleanup_strlist struct strlist spans = {0};
-	cleanup_ip_set struct ip_set skipped = {0};
+	cleanup_strlist struct strlist spans = {};
+	cleanup_ip_set struct ip_set skipped = {};
 	cleanup_free char *got = NULL;
 
 	claim_add_skipped(&n->list, &n->turns.taken, &skipped);
@@ -336,7 +336,7 @@ START_TEST(address_of_a_new_pod)
 {
 	const struct taking *t = &takings[_i];
 	const char *pod = t->pod ? t->pod : "new";
-	cleanup_strlist struct strlist given = {0}, subnets = {0};
+	cleanup_strlist struct strlist given = {}, subnets = {};
 	char uid[] = "c", device[] = "lan-8";
 	const struct alloc_row other = {.claim_uid = uid, .device_name = device};
 	json_auto_t *shortages = json_pack("{ss*}", "lan", t->shortage);
@@ -386,7 +386,7 @@ START_TEST(pods_take_turns)
 
 	node_init(&n, &takings[0]);
 	for (size_t i = 0; i < ARRAY_SIZE(wanted); i++) {
-		cleanup_strlist struct strlist given = {0};
+		cleanup_strlist struct strlist given = {};
 		const struct address_use use = {
 			.owner = {.namespace = "default", .claim_name = "c"}, .given = &given};
 		cleanup_free char *got = outcome_text(claim_take_addresses(&n.list, &n.tables,
@@ -488,8 +488,8 @@ static const struct taking reports[] = {
 
 START_TEST(addresses_in_use)
 {
-	cleanup_strlist struct strlist spans = {0};
-	cleanup_ip_set struct ip_set in_use = {0}, parsed = {0};
+	cleanup_strlist struct strlist spans = {};
+	cleanup_ip_set struct ip_set in_use = {}, parsed = {};
 	cleanup_free char *got = NULL;
 	struct node n;
 
@@ -533,7 +533,7 @@ static const struct taking skips[] = {
 
 START_TEST(addresses_that_the_node_skips)
 {
-	cleanup_strlist struct strlist given = {0};
+	cleanup_strlist struct strlist given = {};
 	const struct address_use use = {
 		.owner = {.namespace = "default", .claim_name = "c"}, .given = &given};
 	struct err err;
@@ -548,7 +548,7 @@ END_TEST
 
 START_TEST(lease_beside_sixteen_addresses)
 {
-	cleanup_strlist struct strlist leased = {0};
+	cleanup_strlist struct strlist leased = {};
 	struct err err;
 	struct node n;
 

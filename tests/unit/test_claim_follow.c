@@ -50,7 +50,7 @@ static char *change_text(const struct alloc_row *row)
 {
 	static const struct link_change none;
 	const struct link_change *c = row->change ? row->change : &none;
-	cleanup_strlist struct strlist words = {0};
+	cleanup_strlist struct strlist words = {};
 
 	strlist_add_all(&words, &c->paths);
 	LIST_FOR_EACH (const struct route_option, route, &c->routes)

@@ -203,7 +203,7 @@ START_TEST(test_nothing_that_is_read_goes)
 {
 	cleanup_free char *json = quoted(whole_claim);
 	struct err err = ERR_INIT;
-	struct claim claim = {0};
+	struct claim claim = {};
 	json_t *tree, *is;
 	struct doc *doc;
 

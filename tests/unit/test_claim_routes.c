@@ -547,7 +547,7 @@ static const struct {
 /* Otherwise the record and the status of such a link would change. */
 START_TEST(static_link_learns_nothing)
 {
-	const struct address_result no_mtu = {0};
+	const struct address_result no_mtu = {};
 	struct inputs in;
 
 	inputs_init(&in, NULL, NULL, NULL, "static=10.0.0.5/24");

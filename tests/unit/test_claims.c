@@ -72,7 +72,7 @@ END_TEST
 
 START_TEST(lists_are_joined)
 {
-	struct strlist claims = {0}, all = {0}, none = {0};
+	struct strlist claims = {}, all = {}, none = {};
 
 	strlist_add(&claims, "default_c1");
 	strlist_add(&claims, UID);
@@ -91,7 +91,7 @@ END_TEST
 
 START_TEST(list_is_bounded)
 {
-	struct strlist all = {0};
+	struct strlist all = {};
 
 	for (int i = 0; i < 2 * CLAIMS_MAX; i++) {
 		cleanup_free char *name = xasprintf("default_c%d", i);
@@ -106,7 +106,7 @@ END_TEST
 
 START_TEST(claims_are_named)
 {
-	struct strlist claims = {0};
+	struct strlist claims = {};
 	cleanup_free char *one = NULL, *two = NULL;
 
 	strlist_add(&claims, "default_c1");

@@ -260,7 +260,7 @@ START_TEST(a_list_has_every_value)
 	static const struct cli with_list = {.program = "list", .summary = "Lists.", .options = &list, .n_options = 1};
 	char one[] = "--claim=one", option[] = "--claim", two[] = "two";
 	char *argv[] = {prog, one, option, two, NULL};
-	struct strlist found = {0};
+	struct strlist found = {};
 	int first;
 
 	cli_parse(&with_list, 4, argv, &found, &first);

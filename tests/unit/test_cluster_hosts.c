@@ -7,7 +7,7 @@
 static struct ip_set set_of(const char *spans)
 {
 	cleanup_free char *text = xstrdup(spans);
-	cleanup_strlist struct strlist words = {0};
+	cleanup_strlist struct strlist words = {};
 
 	for (char *rest = text, *word; (word = strsep(&rest, ","));)
 		strlist_add(&words, word);
@@ -36,9 +36,9 @@ static const struct {
 
 START_TEST(passed_addresses)
 {
-	cleanup_ip_set struct ip_set nodes = set_of(cases[_i].nodes), services = {0};
+	cleanup_ip_set struct ip_set nodes = set_of(cases[_i].nodes), services = {};
 	json_auto_t *slice = tree_of(cases[_i].slice);
-	struct cluster_hosts h = {0};
+	struct cluster_hosts h = {};
 	struct ip ip;
 
 	ck_assert(ip_parse("172.16.0.0", &ip));
@@ -72,14 +72,14 @@ START_TEST(changes_of_many_nodes_are_collected)
 		{200000, UINT64_MAX, "10.0.0.2-10.0.0.3", "10.0.0.2-10.0.0.3"},
 		{200001, UINT64_MAX, "10.0.0.3", "10.0.0.3"},
 	};
-	struct cluster_hosts h = {0};
+	struct cluster_hosts h = {};
 
 	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
 		cleanup_ip_set struct ip_set nodes = set_of(steps[i].nodes);
 
 		ck_assert_uint_eq(
 			cluster_hosts_update(&h, &nodes, 1000, steps[i].now), steps[i].next);
-		cluster_hosts_annotate(&h, &(struct ip_set){0});
+		cluster_hosts_annotate(&h, &(struct ip_set){});
 		ck_assert_str_eq(h.with_services, steps[i].wanted);
 	}
 	cluster_hosts_fini(&h);

@@ -533,9 +533,9 @@ static const char *const link_names[] = {[ETH0] = "eth0", [NET1] = "net1", [NET2
 /* --- the kernel --------------------------------------------------------------------------- */
 
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the names of the linker's --wrap
-__typeof__(nl_address_list_all) __wrap_nl_address_list_all;
-__typeof__(node_reach_of) __wrap_node_reach_of;
-__typeof__(node_pod_subnet) __wrap_node_pod_subnet;
+typeof(nl_address_list_all) __wrap_nl_address_list_all;
+typeof(node_reach_of) __wrap_node_reach_of;
+typeof(node_pod_subnet) __wrap_node_pod_subnet;
 
 int __wrap_nl_address_list_all(
 	struct nl *nl UNUSED, int ifindex, struct address_list *ret, struct err *err)
@@ -572,7 +572,7 @@ struct ip_prefix __wrap_node_pod_subnet(struct nl *host UNUSED, const struct ip_
 static struct strlist split(const char *text, const char *separators)
 {
 	cleanup_free char *copy = xstrdup(text ? text : "");
-	struct strlist words = {0};
+	struct strlist words = {};
 	char *rest = NULL;
 
 	for (const char *word = strtok_r(copy, separators, &rest); word;
@@ -727,7 +727,7 @@ static void node_init(struct node_net *node, const char *more, const char *route
 	cleanup_free char *all = xasprintf("10.0.0.10/24 fd00::10/64 %s", more ? more : "");
 	cleanup_strlist struct strlist addresses = split(all, " ");
 
-	*node = (struct node_net){0};
+	*node = (struct node_net){};
 	for (size_t i = 0; i < addresses.n; i++) {
 		const struct ip_prefix p = ip_prefix_from(addresses.v[i]);
 		const struct own_address a = {ip_of(&p), ip_span_of(&p), 1, p.length, true};
@@ -806,7 +806,7 @@ START_TEST(plan_of_a_pod)
 	const struct plan_case *c = now = &cases[_i];
 	cleanup_strlist struct strlist subnets = split(c->subnets, " "),
 				       services = split(c->services, " ");
-	struct udp_answers answers = {0};
+	struct udp_answers answers = {};
 	const struct link_info infos[] = {
 		{.ifindex = NET1, .name = "net1", .up = !c->is_down, .far_lower = c->is_child},
 		{.ifindex = NET2, .name = "net2", .up = true}};
@@ -816,7 +816,7 @@ START_TEST(plan_of_a_pod)
 	const struct link_cluster cluster = {
 		&node, NULL, &subnets, c->guesses_pods, .service_addresses = &services};
 	cleanup_free char *answered = NULL;
-	struct cluster_plan plan = {0};
+	struct cluster_plan plan = {};
 	struct device_config configs[2];
 	struct claimed_link links[2];
 	struct pod_routing pod;
@@ -892,7 +892,7 @@ static uint64_t hash_with(
 
 START_TEST(dependence_on_the_node)
 {
-	const struct strlist none = {0};
+	const struct strlist none = {};
 	struct node_net node;
 	const struct link_cluster cluster = {.node = &node, .subnets = &none};
 	struct device_config config;
@@ -906,7 +906,7 @@ START_TEST(dependence_on_the_node)
 	ip_set_append(&node.next_hops, next_hop);
 	ck_assert_int_eq(
 		link_cluster_is_touched(&cluster, &config), dependencies[_i].is_touched);
-	ck_assert(!link_cluster_is_touched(&(struct link_cluster){0}, &config));
+	ck_assert(!link_cluster_is_touched(&(struct link_cluster){}, &config));
 	hash = hash_with(&config, NULL, "10.0.0.1");
 	ck_assert_int_eq(hash != hash_with(&config, "10.5.0.9/24", "10.0.0.1"),
 		dependencies[_i].follows_ipv4);
@@ -927,7 +927,7 @@ END_TEST
 START_TEST(rules_are_sorted_by_priority)
 {
 	static const uint32_t added[] = {30, 10, 40, 20, 30, 5}, sorted[] = {5, 10, 20, 30, 40};
-	struct cluster_plan plan = {0};
+	struct cluster_plan plan = {};
 
 	for (size_t i = 0; i < ARRAY_SIZE(added); i++)
 		cluster_plan_add_rule(&plan, false, (struct link_rule){.priority = added[i]});
@@ -941,7 +941,7 @@ END_TEST
 /* The node has so many addresses, and the cluster so many subnets and Services, that each limit is reached. */
 START_TEST(plan_is_limited)
 {
-	cleanup_strlist struct strlist subnets = {0}, services = {0}, of_node = {0};
+	cleanup_strlist struct strlist subnets = {}, services = {}, of_node = {};
 	const struct link_info infos[] = {
 		{.ifindex = NET1, .name = "net1", .up = true}, {.ifindex = NET2}};
 	const struct plan_case limited = {
@@ -950,7 +950,7 @@ START_TEST(plan_is_limited)
 	struct node_net node;
 	const struct link_cluster cluster = {
 		&node, NULL, &subnets, false, .service_addresses = &services};
-	struct cluster_plan plan = {0};
+	struct cluster_plan plan = {};
 	struct device_config config;
 	struct claimed_link link = {.info = &infos[0], .config = &config};
 	struct pod_routing pod;

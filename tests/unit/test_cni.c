@@ -24,7 +24,7 @@ START_TEST(result)
 	static const struct {
 		const char *destination, *gateway;
 	} routes[] = {{"0.0.0.0/0", "10.9.0.1"}, {"10.0.0.0/8", "10.9.0.9"}, {"fd01::/16", "fd00::1"}};
-	struct address_result got = {0};
+	struct address_result got = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_msg(cni_parse_result(&output, &got, &err) == 0, "%s", err.message);
@@ -60,7 +60,7 @@ static const struct {
 START_TEST(refusal)
 {
 	const struct buf output = text(refused[_i].output);
-	struct address_result got = {0};
+	struct address_result got = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_int_lt(cni_parse_result(&output, &got, &err), 0);
@@ -90,7 +90,7 @@ START_TEST(request)
 		.id = id, .pool = pool, .ipam = ipam, .pod_namespace = namespace, .pod_name = pod};
 	cleanup_free char *type = cni_type(&take);
 	cleanup_buf struct buf config = BUF_INIT;
-	struct strlist environment = {0};
+	struct strlist environment = {};
 
 	ck_assert_str_eq(type, "host-local");
 	cni_put_config(&take, &config);

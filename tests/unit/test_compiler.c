@@ -17,7 +17,7 @@ START_TEST(initializer_clears_a_whole_union)
 	union request request;
 
 	memset(&request, 0xff, sizeof(request));
-	request = (union request){0};
+	request = (union request){};
 	ck_assert_mem_eq(request.bytes, zeros, sizeof(zeros));
 
 	memset(&request, 0xff, sizeof(request));

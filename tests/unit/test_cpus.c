@@ -13,27 +13,27 @@ static const struct {
 	const char *cgroup_parent, *variables[2];
 	const char *nodes;
 } rows[] = {
-	{"2-3", 2048, GUARANTEED, {0}, "0"},
-	{"4,68", 2048, "kubepods-pod1f.slice", {0}, "1"},
-	{"3-4,64", 3072, GUARANTEED, {0}, "0 1"},
+	{"2-3", 2048, GUARANTEED, {}, "0"},
+	{"4,68", 2048, "kubepods-pod1f.slice", {}, "1"},
+	{"3-4,64", 3072, GUARANTEED, {}, "0 1"},
 	/* shared pools */
-	{"", 2048, GUARANTEED, {0}, ""},
-	{"", 0, GUARANTEED, {0}, ""},
-	{"0-3", 2048, GUARANTEED, {0}, ""},
-	{"0-1", 1536, GUARANTEED, {0}, ""},
-	{"0-1", 2048, "/kubepods/burstable/pod1f", {0}, ""},
-	{"0-1", 2048, "kubepods-besteffort-pod1f.slice", {0}, ""},
+	{"", 2048, GUARANTEED, {}, ""},
+	{"", 0, GUARANTEED, {}, ""},
+	{"0-3", 2048, GUARANTEED, {}, ""},
+	{"0-1", 1536, GUARANTEED, {}, ""},
+	{"0-1", 2048, "/kubepods/burstable/pod1f", {}, ""},
+	{"0-1", 2048, "kubepods-besteffort-pod1f.slice", {}, ""},
 	/* dra-driver-cpu, before and after its plugin */
 	{"", 2, "/kubepods/besteffort/pod1f", {"DRA_CPUSET_1f=5-6"}, "1"},
 	{"0,5", 2048, GUARANTEED, {"DRA_CPUSET_1f=0", "DRA_CPUSET_2e=5"}, "0 1"},
 	{"", 2, GUARANTEED, {"CPUSET=5", "DRA_CPUSET_1f"}, ""},
 	/* CPUs that no node has, and invalid lists */
-	{"3,8", 2048, GUARANTEED, {0}, ""},
-	{"8192", 1024, GUARANTEED, {0}, ""},
-	{"0-99999999999999999999", 1024, GUARANTEED, {0}, ""},
-	{"3-2", 0, GUARANTEED, {0}, ""},
-	{"2-", 1024, GUARANTEED, {0}, ""},
-	{"2x", 1024, GUARANTEED, {0}, ""},
+	{"3,8", 2048, GUARANTEED, {}, ""},
+	{"8192", 1024, GUARANTEED, {}, ""},
+	{"0-99999999999999999999", 1024, GUARANTEED, {}, ""},
+	{"3-2", 0, GUARANTEED, {}, ""},
+	{"2-", 1024, GUARANTEED, {}, ""},
+	{"2x", 1024, GUARANTEED, {}, ""},
 	{"2", 1024, GUARANTEED, {"DRA_CPUSET_1f=1,-1"}, ""},
 };
 
@@ -42,9 +42,9 @@ START_TEST(nodes_of_exclusive_cpus)
 	struct container_cpus c = {.cpuset = rows[_i].cpuset,
 		.shares = rows[_i].shares,
 		.cgroup_parent = rows[_i].cgroup_parent};
-	cleanup_strlist struct strlist found = {0};
+	cleanup_strlist struct strlist found = {};
 	cleanup_free char *text = NULL;
-	struct strmap nodes = {0};
+	struct strmap nodes = {};
 
 	strmap_put(&nodes, "0", "0-3,64-67\n");
 	strmap_put(&nodes, "1", "4-7,68-71\n");

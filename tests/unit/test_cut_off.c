@@ -214,7 +214,7 @@ START_TEST(test_decision)
 	char *rest = history;
 
 	for (const char *nodes; (nodes = strsep(&rest, " "));) {
-		struct world w = {0};
+		struct world w = {};
 
 		json_decref(status);
 		status = run_operator(&w, config, nodes, c->twist);

@@ -112,7 +112,7 @@ static void work_init(struct work *w, uv_timer_cb cb)
 START_TEST(readiness_is_told_once)
 {
 	cleanup_close int fd = open_notify();
-	struct daemon d = {0};
+	struct daemon d = {};
 
 	begin();
 	ck_assert_ptr_null(getenv("NOTIFY_SOCKET"));
@@ -145,7 +145,7 @@ END_TEST
 
 START_TEST(without_systemd_nothing_is_told)
 {
-	struct daemon d = {0};
+	struct daemon d = {};
 
 	ck_assert_int_eq(setenv("NOTIFY_SOCKET", "not a path", 1), 0);
 	begin();
@@ -224,7 +224,7 @@ static const struct stop_row {
 START_TEST(daemon_stops)
 {
 	cleanup_close int fd = open_notify();
-	struct work w = {0};
+	struct work w = {};
 
 	begin();
 	work_init(&w, stop_rows[_i].cb);

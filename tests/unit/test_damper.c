@@ -110,14 +110,14 @@ END_TEST
 /* As a manager sees it that starts while a port has no carrier: soon after a boot, and later. */
 START_TEST(fault_lasts_while_its_manager_restarts)
 {
-	struct damper d = {0};
+	struct damper d = {};
 
 	(void)damper_look(&d, false, 60000);
 	ck_assert(!d.is_bad);
-	d = (struct damper){0};
+	d = (struct damper){};
 	(void)damper_look(&d, false, 600000);
 	ck_assert(d.is_bad);
-	d = (struct damper){0};
+	d = (struct damper){};
 	(void)damper_look(&d, true, 600000);
 	(void)damper_look(&d, false, 600010);
 	ck_assert(!d.is_bad);

@@ -47,9 +47,9 @@ static uint64_t fit(void)
 /* What the other end makes of it. */
 static void assert_sendable(void)
 {
-	struct device_list back = {0};
-	struct buf bytes = {0};
-	cleanup_mp_doc struct mp_doc doc = {0};
+	struct device_list back = {};
+	struct buf bytes = {};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err;
 
 	device_list_fit_notes(&list);

@@ -49,7 +49,7 @@ static const struct {
 
 START_TEST(names_are_made_of_names_only)
 {
-	struct strlist made = {0};
+	struct strlist made = {};
 
 	devinfo_names(names[_i].resource, NULL, names[_i].id, &made);
 	ck_assert(str_equal(made.n ? made.v[0] : NULL, names[_i].name));
@@ -74,7 +74,7 @@ static void write_and_check(void)
 
 START_TEST(a_file_is_written_replaced_and_removed)
 {
-	struct strlist all = {0};
+	struct strlist all = {};
 
 	strlist_add(&all, NAME);
 	write_and_check();
@@ -92,7 +92,7 @@ END_TEST
 START_TEST(a_missing_directory_matters_to_a_device_that_needs_it)
 {
 	struct multus_device dummy = {.resource_name = vf.resource_name, .device_id = (char[]){"dummy0"}};
-	struct strlist all = {0};
+	struct strlist all = {};
 
 	strlist_add(&all, NAME);
 	ck_assert_int_eq(write_for("/nonexistent", &dummy), 0);

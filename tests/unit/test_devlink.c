@@ -48,13 +48,13 @@ static void answer(void)
 {
 	for (size_t i = 0; i < n_messages; i++)
 		datagrams[i] = (struct datagram){nlmsg_hdr(messages[i]), nlmsg_hdr(messages[i])->nlmsg_len};
-	datagrams[n_messages] = (struct datagram){0};
+	datagrams[n_messages] = (struct datagram){};
 	netlink_peer.next = datagrams;
 }
 
 static void set_up(void)
 {
-	const struct nlmsgerr fine = {0};
+	const struct nlmsgerr fine = {};
 	struct err err;
 
 	ck_assert_int_eq(nl_init_generic(&generic, -1, &err), 0);
@@ -110,7 +110,7 @@ END_TEST
 
 START_TEST(versions_of_a_driver)
 {
-	cleanup_nl struct nl nl = {0};
+	cleanup_nl struct nl nl = {};
 	struct ethtool_driver driver;
 	struct err err;
 

@@ -101,7 +101,7 @@ static struct client leased(void)
 {
 	struct client c;
 
-	client_start(&c, &id, (struct in_addr){0}, false, 0);
+	client_start(&c, &id, (struct in_addr){}, false, 0);
 	expect_sent(&c, DHCP_DISCOVER, ALL, 0);
 	ck_assert_int_eq(answer(&c, DHCP_OFFER, "10.0.0.7", 0), CLIENT_NO_NEWS);
 	expect_sent(&c, DHCP_REQUEST, ALL, 0);
@@ -136,7 +136,7 @@ START_TEST(retransmission_while_a_pod_waits)
 	struct client c;
 	uint64_t now = 0;
 
-	client_start(&c, &id, (struct in_addr){0}, false, now);
+	client_start(&c, &id, (struct in_addr){}, false, now);
 	for (; now < 30000; now = c.due_ms)
 		expect_sent(&c, DHCP_DISCOVER, ALL, now);
 	ck_assert_uint_le(now, 34000);
@@ -151,7 +151,7 @@ START_TEST(offer_that_is_not_confirmed)
 {
 	struct client c;
 
-	client_start(&c, &id, (struct in_addr){0}, false, 0);
+	client_start(&c, &id, (struct in_addr){}, false, 0);
 	expect_sent(&c, DHCP_DISCOVER, ALL, 0);
 	(void)answer(&c, DHCP_OFFER, "10.0.0.7", 0);
 	for (int i = 0; i < 3; i++)
@@ -242,7 +242,7 @@ END_TEST
 /* A server that knows only the client's own MAC address does not answer a substitute. */
 START_TEST(search_returns_from_a_substitute)
 {
-	struct ip own = {0};
+	struct ip own = {};
 	struct ip_span span;
 	struct client c;
 
@@ -280,7 +280,7 @@ static struct client offered_only_the_node(void)
 	struct client c;
 
 	ck_assert(ip_span_parse("10.0.0.1-10.0.0.2", &span));
-	client_start(&c, &id, (struct in_addr){0}, false, 0);
+	client_start(&c, &id, (struct in_addr){}, false, 0);
 	c.of_node = &of_node;
 	for (unsigned i = 0; i <= MAX_SUBSTITUTES; i++) {
 		expect_sent(&c, DHCP_DISCOVER, ALL, 0);

@@ -207,7 +207,7 @@ static void prepare(const char *device, const char *addr, const char *if_name, c
 
 static void send_event(const char *subsystem, const char *action, const char *path, const char *error)
 {
-	struct buf text = {0};
+	struct buf text = {};
 
 	buf_printf(&text, "%s@%s%cACTION=%s%cSUBSYSTEM=%s%cDEVPATH=%s", action, path, 0, action,
 		0, subsystem, 0, path);

@@ -112,7 +112,7 @@ static void restart(void)
 {
 	world_fini(&t.w);
 	world_fini(&t.whole);
-	t.w = t.whole = (struct world){0};
+	t.w = t.whole = (struct world){};
 	tell_config();
 	tell_ledger();
 	world_synced(&t.w, SOURCE_LEDGER, "0");
@@ -301,7 +301,7 @@ static void sync_node(struct node *n)
 
 static struct ip_set unused_of(const struct node *n)
 {
-	struct ip_set unused = {0};
+	struct ip_set unused = {};
 
 	ip_set_add(&unused, &n->ranges);
 	ip_set_remove(&unused, &n->pods);
@@ -367,11 +367,11 @@ static void settle(void)
 /* Of pods, NodeConfigs, and what the machines have seen of those. */
 static void assert_disjoint(void)
 {
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 	uint64_t n = 0;
 
 	for (size_t i = 0; i < N_NODES; i++) {
-		cleanup_ip_set struct ip_set own = {0};
+		cleanup_ip_set struct ip_set own = {};
 
 		ip_set_add(&own, &nodes[i].stored);
 		ip_set_add(&own, &nodes[i].ranges);
@@ -632,7 +632,7 @@ END_TEST
 
 START_TEST(part_is_stable)
 {
-	cleanup_ip_set struct ip_set before = {0};
+	cleanup_ip_set struct ip_set before = {};
 
 	add_nodes(3);
 	ip_set_add(&before, &nodes[1].ranges);
@@ -704,7 +704,7 @@ START_TEST(pods_from_before_the_division_keep_their_addresses)
 	for (size_t i = 0; i < 3; i++) {
 		set_node(&nodes[i], true, true);
 		store(&nodes[i], json_incref(t.spec));
-		ip_set_append(&nodes[i].pods, (struct ip_span){0});
+		ip_set_append(&nodes[i].pods, (struct ip_span){});
 		ck_assert(
 			ip_span_parse((const char *[]){"10.0.0.1", "10.0.0.2", "10.0.0.40"}[i],
 				&nodes[i].pods.v[0]));
@@ -723,7 +723,7 @@ START_TEST(node_that_lies_takes_little_from_the_others)
 {
 	configure("10.0.0.1", "10.0.255.254", 1000);
 	add_nodes(3);
-	ip_set_append(&nodes[0].pods, (struct ip_span){0});
+	ip_set_append(&nodes[0].pods, (struct ip_span){});
 	ck_assert(ip_span_parse("10.0.0.1-10.0.255.254", &nodes[0].pods.v[0]));
 	settle();
 	ck_assert_uint_le(supply()->n_retired, 256);
@@ -734,7 +734,7 @@ END_TEST
 static void report_pods(struct node *n, const char *span)
 {
 	ip_set_fini(&n->pods);
-	ip_set_append(&n->pods, (struct ip_span){0});
+	ip_set_append(&n->pods, (struct ip_span){});
 	ck_assert(ip_span_parse(span, &n->pods.v[0]));
 	sync_node(n);
 }
@@ -871,7 +871,7 @@ END_TEST
 /* Release 0.2.0 does not report its addresses, and accepts 8 ranges of each family. */
 START_TEST(node_that_does_not_report_gets_few_spans)
 {
-	cleanup_ip_set struct ip_set part = {0};
+	cleanup_ip_set struct ip_set part = {};
 
 	scatter_nodes();
 	configure("10.0.0.1", "10.0.0.130", 20);
@@ -1056,7 +1056,7 @@ static void start_pod_in_pool(struct node *n)
 			json_object_get(n->spec, "addressPools"), "name", pool_name(n->pool)));
 	cleanup_ip_set struct ip_set ranges = address_ranges_of_spec(spec),
 				     unused = unused_of(n);
-	cleanup_ip_set struct ip_set usable = ip_set_common(&ranges, &unused), own = {0};
+	cleanup_ip_set struct ip_set usable = ip_set_common(&ranges, &unused), own = {};
 
 	for (int is_v6 = 0; is_v6 <= (n->pool == 1); is_v6++) {
 		cleanup_ip_set struct ip_set family = ip_set_of_family(&usable, is_v6);

@@ -266,7 +266,7 @@ END_TEST
 /* Also if each document stays below the limit. */
 START_TEST(aliases_are_bounded)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	cleanup_buf struct buf text = BUF_INIT;
 	struct err err = ERR_INIT;
 
@@ -282,7 +282,7 @@ END_TEST
 
 START_TEST(objects_are_bounded)
 {
-	cleanup_manifest struct manifest full = {0}, over = {0};
+	cleanup_manifest struct manifest full = {}, over = {};
 	cleanup_buf struct buf text = BUF_INIT;
 	struct err err = ERR_INIT;
 
@@ -387,7 +387,7 @@ static void write_file(const char *text, size_t len)
 static void assert_read_refused(enum err_kind kind, const char *message)
 {
 	cleanup_free char *expected = xasprintf("%s%s", path, message);
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	struct err err = ERR_INIT;
 
 	ck_assert(manifest_read(path, &m, &err) < 0 || manifest_check(&m, &err) < 0);
@@ -397,7 +397,7 @@ static void assert_read_refused(enum err_kind kind, const char *message)
 
 static void assert_read(const char *kind)
 {
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_msg(manifest_read(path, &m, &err) == 0, "%s", err.message);
@@ -465,7 +465,7 @@ static const struct parts_row {
 START_TEST(text_has_parts)
 {
 	const struct parts_row *row = &parts_rows[_i];
-	cleanup_manifest struct manifest m = {0};
+	cleanup_manifest struct manifest m = {};
 	cleanup_buf struct buf found = BUF_INIT;
 	struct err err = ERR_INIT;
 

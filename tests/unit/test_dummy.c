@@ -70,7 +70,7 @@ int __wrap_nl_link_get(
 {
 	const struct link_info *link = slot(name);
 
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	if (++host.gets == host.fail_get)
 		return err_errno(err, EPERM, "get");
 	if (!link && strcmp(host.altname, name) == 0)
@@ -84,7 +84,7 @@ int __wrap_nl_link_get(
 int __wrap_nl_link_get_by_index(
 	struct nl *nl UNUSED, int ifindex, struct link_info *ret, struct err *err)
 {
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	for (size_t i = 0; i < FEW_LINKS; i++)
 		if (host.links[i].ifindex == ifindex)
 			*ret = host.links[i];
@@ -95,7 +95,7 @@ int __wrap_nl_link_find(struct nl *nl UNUSED,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx,
 	struct link_info *ret, struct err *err)
 {
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	for (size_t i = 0; i < FEW_LINKS && !ret->ifindex; i++)
 		if (host.links[i].ifindex && match(ctx, &host.links[i]))
 			*ret = host.links[i];
@@ -131,7 +131,7 @@ int __wrap_nl_link_del(struct nl *nl UNUSED, int ifindex, struct err *err)
 {
 	if (++host.dels == host.fail_del)
 		return err_errno(err, EPERM, "del");
-	host.links[ifindex - 1] = (struct link_info){0};
+	host.links[ifindex - 1] = (struct link_info){};
 	return 0;
 }
 
@@ -141,7 +141,7 @@ int __wrap_nl_link_del_group(struct nl *nl UNUSED, uint32_t group, struct err *e
 		return err_errno(err, EPERM, "del group");
 	for (size_t i = 0; i < FEW_LINKS; i++)
 		if (host.links[i].numbers[LINK_GROUP] == group)
-			host.links[i] = (struct link_info){0};
+			host.links[i] = (struct link_info){};
 	return 0;
 }
 
@@ -173,7 +173,7 @@ static int run(manager_device_op *op, struct device *ret)
 
 static int free_device(const struct device_alloc *a)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 
 	if (manager_device_open(&dummy_ops, &dummy.host, a, &d, &err) < 0)
 		return -1;
@@ -182,7 +182,7 @@ static int free_device(const struct device_alloc *a)
 
 static int reclaim(void)
 {
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 
 	if (manager_device_open(&dummy_ops, &dummy.host, &alloc, &d, &err) < 0)
 		return -1;
@@ -198,7 +198,7 @@ static int audit(const struct strlist *known, struct device_audit_result *ret)
 static int configure(int count)
 {
 	json_t *tree = json_pack("{sbsi}", "enabled", 1, "count", count);
-	struct dummy_config c = {0};
+	struct dummy_config c = {};
 	int rc = rec_decode(manager_dummy.config, tree, REC_LENIENT, "dummy", NULL, &c, &err);
 
 	json_decref(tree);
@@ -208,7 +208,7 @@ static int configure(int count)
 static void set_up(void)
 {
 	memset(&host, 0, sizeof(host));
-	config = (struct device_config){0};
+	config = (struct device_config){};
 	ck_assert_int_eq(configure(3), 0);
 	ck_assert_int_eq(dummy_ops.discover(&dummy, &list, &err), 0);
 	alloc = (struct device_alloc){
@@ -238,7 +238,7 @@ static void assert_prepared(const struct device *prepared)
 
 static void setup_ok(void)
 {
-	struct device ret = {0};
+	struct device ret = {};
 
 	ck_assert_msg(run(dummy_ops.setup, &ret) == 0, "%s", err.message);
 	assert_prepared(&ret);
@@ -249,7 +249,7 @@ static void setup_ok(void)
 
 static void setup_fails(enum err_kind kind, const char *why)
 {
-	struct device ret = {0};
+	struct device ret = {};
 
 	ck_assert_int_eq(run(dummy_ops.setup, &ret), -1);
 	ck_assert_msg(err.kind == kind && strstr(err.message, why), "%s", err.message);
@@ -276,7 +276,7 @@ END_TEST
 
 START_TEST(no_devices_is_an_inventory_too)
 {
-	struct device_list none = {0};
+	struct device_list none = {};
 
 	ck_assert_int_eq(configure(0), 0);
 	ck_assert_int_eq(dummy_ops.discover(&dummy, &none, &err), 0);
@@ -307,7 +307,7 @@ START_TEST(state_has_the_drivers_keys_and_comes_back)
 {
 	cleanup_free struct packed *want = packed_take(
 		json_pack("{sssssisi}", "Name", "dummy0", "HWAddr", "", "MTU", 0, "Flags", 0));
-	struct device ret = {0};
+	struct device ret = {};
 
 	ck_assert(packed_equal(alloc.device->state, want));
 	ck_assert_int_eq(run(dummy_ops.restore, &ret), 0);
@@ -326,7 +326,7 @@ START_TEST(state_that_is_not_the_devices_is_refused)
 		"{\"Name\": \"dummy0\", \"MTU\": -1}"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		struct device ret = {0};
+		struct device ret = {};
 
 		set_state(bad[i]);
 		ck_assert_int_eq(run(dummy_ops.restore, &ret), -1);
@@ -351,7 +351,7 @@ END_TEST
 
 START_TEST(share_is_part_of_the_mark)
 {
-	struct device ret = {0};
+	struct device ret = {};
 
 	alloc.share_id = share_id;
 	ck_assert_int_eq(run(dummy_ops.setup, &ret), 0);
@@ -475,7 +475,7 @@ END_TEST
 START_TEST(free_links_are_deleted_at_once)
 {
 	for (size_t i = 0; i < 3; i++) {
-		struct device ret = {0};
+		struct device ret = {};
 
 		alloc.device = &list.devices.v[i];
 		ck_assert_int_eq(run(dummy_ops.setup, &ret), 0);
@@ -566,7 +566,7 @@ static int detach(void)
 	const struct device_attach a = {
 		.allocation = &alloc, .if_name = net1, .sandbox_id = sandbox};
 	const struct link_ends ends = {.pod = &dummy.host.nl};
-	cleanup_manager_device struct manager_device d = {0};
+	cleanup_manager_device struct manager_device d = {};
 
 	ck_assert_int_eq(manager_device_open(&dummy_ops, &dummy.host, &alloc, &d, &err), 0);
 	return dummy_ops.detach(&dummy, &d, &a, &ends, &err);
@@ -640,7 +640,7 @@ START_TEST(free_deletes_what_a_cni_plugin_left)
 	ck_assert(!slot(left[_i].name) == left[_i].is_deleted);
 	memset(&host, 0, sizeof(host)); /* it has ended with its namespace */
 	ck_assert_int_eq(free_device(&alloc), 0);
-	alloc.by_cni = (struct rec_bool){0};
+	alloc.by_cni = (struct rec_bool){};
 }
 END_TEST
 
@@ -655,7 +655,7 @@ END_TEST
 
 START_TEST(number_of_the_link_comes_back)
 {
-	struct device ret = {0};
+	struct device ret = {};
 
 	set_number(7);
 	ck_assert_int_eq(run(dummy_ops.restore, &ret), 0);
@@ -689,8 +689,8 @@ END_TEST
 
 START_TEST(audit_lists_what_free_can_undo)
 {
-	struct device_audit_result found = {0};
-	struct strlist known = {0};
+	struct device_audit_result found = {};
+	struct strlist known = {};
 
 	strlist_add(&known, UID);
 	host_add("dummy0", "dummy", MARK);
@@ -715,8 +715,8 @@ END_TEST
 
 static void audit_ok(void)
 {
-	struct device_audit_result found = {0};
-	const struct strlist none = {0};
+	struct device_audit_result found = {};
+	const struct strlist none = {};
 
 	ck_assert_int_eq(audit(&none, &found), 0);
 	ck_assert_uint_eq(found.leftovers.n, 0);
@@ -725,10 +725,10 @@ static void audit_ok(void)
 START_TEST(audit_deletes_what_a_crash_kept_from_being_marked)
 {
 	host.fail_alias = 1;
-	ck_assert_int_eq(run(dummy_ops.setup, &(struct device){0}), -1);
+	ck_assert_int_eq(run(dummy_ops.setup, &(struct device){}), -1);
 	ck_assert_ptr_nonnull(slot("dummy0"));
 	host.fail_del = 1;
-	ck_assert_int_eq(audit(&(struct strlist){0}, &(struct device_audit_result){0}), -1);
+	ck_assert_int_eq(audit(&(struct strlist){}, &(struct device_audit_result){}), -1);
 	ck_assert_int_eq(err.sys, EPERM);
 	audit_ok();
 	ck_assert_ptr_null(slot("dummy0"));

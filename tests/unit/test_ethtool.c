@@ -21,7 +21,7 @@ static void set_up(void)
 	ck_assert_msg(unshare(CLONE_NEWNET) == 0, "unshare: %s", strerror(errno));
 	ck_assert_int_eq(nl_init(&nl, -1, &err), 0);
 	ck_assert_int_eq(nl_link_add(&nl, "eth7", "veth", NULL, 0, &err), 0);
-	ck_assert_int_eq(ethtool_read(&nl, "eth7", &before, &(struct err){0}), 0);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &before, &(struct err){}), 0);
 	ck_assert_int_eq(nl_init_generic(&generic, -1, &err), 0);
 	ck_assert_msg(ethtool_open(&generic, "eth7", &eth7, &err) == 0, "%s", err.message);
 	ck_assert_int_eq(ethtool_read_bits(&eth7, true, &bits, &err), 0);
@@ -46,7 +46,7 @@ static const char *find(const struct strlist *list, const char *prefix)
 
 START_TEST(features_are_as_before)
 {
-	struct strlist none = {0};
+	struct strlist none = {};
 	char text[64];
 	unsigned can;
 
@@ -58,12 +58,12 @@ START_TEST(features_are_as_before)
 			&none, str_has_prefix(before.v[i], "features=") ? text : before.v[i]);
 	ck_assert_msg(
 		ethtool_restore(&nl, "eth7", &none, &before, &err) == 0, "%s", err.message);
-	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){}), 0);
 	ck_assert_ptr_nonnull(strstr(find(&after, "features="), text));
 	ck_assert_msg(
 		ethtool_restore(&nl, "eth7", &before, &after, &err) == 0, "%s", err.message);
 	strlist_fini(&after);
-	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){}), 0);
 	ck_assert_str_eq(find(&after, "features="), find(&before, "features="));
 	strlist_fini(&none);
 }
@@ -71,7 +71,7 @@ END_TEST
 
 START_TEST(what_is_refused_is_reported)
 {
-	struct strlist was = {0};
+	struct strlist was = {};
 
 	strlist_add(&was, "eee=1");
 	ck_assert_int_eq(ethtool_restore(&nl, "eth7", &was, &after, &err), -1);
@@ -104,7 +104,7 @@ START_TEST(features_are_set_by_their_names_and_groups)
 	ck_assert_msg(ethtool_set_bits(&eth7, &bits, &err) == 0, "%s", err.message);
 	ck_assert(!bit_of(names[0])->is_on);
 	ck_assert(bit_of("tx-tcp6-segmentation")->is_on == (_i == 0));
-	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){0}), 0);
+	ck_assert_int_eq(ethtool_read(&nl, "eth7", &after, &(struct err){}), 0);
 	ck_assert_int_eq(ethtool_restore(&nl, "eth7", &before, &after, &err), 0);
 	ck_assert(bit_of(names[0])->is_on);
 }

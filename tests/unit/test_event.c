@@ -26,7 +26,7 @@ static int burst(struct events *e, int n, uint64_t now, const char *prefix)
 
 START_TEST(same_thing_is_told_once)
 {
-	struct events e = {0};
+	struct events e = {};
 
 	ck_assert(event_admit(&e, "uid", EVENT_PREPARE_FAILED, START));
 	ck_assert(!event_admit(&e, "uid", EVENT_PREPARE_FAILED, START));
@@ -50,7 +50,7 @@ static const struct {
 
 START_TEST(each_outage_and_its_end_is_told_once)
 {
-	struct events e = {0};
+	struct events e = {};
 
 	ck_assert(event_admit(&e, "other", outages[_i].problem, START));
 	for (int round = 0; round < 3; round++) {
@@ -65,7 +65,7 @@ END_TEST
 
 START_TEST(flapping_link_ends_with_a_warning_and_leaves_room)
 {
-	struct events e = {0};
+	struct events e = {};
 	int n_problems = 0, n_recoveries = 0;
 
 	for (int round = 0; round < 100; round++) {
@@ -79,7 +79,7 @@ END_TEST
 
 START_TEST(burst_is_bounded_and_fills_again)
 {
-	struct events e = {0};
+	struct events e = {};
 
 	ck_assert_int_eq(burst(&e, 100, START, "a"), EVENT_BURST);
 	ck_assert_int_eq(burst(&e, 100, START + EVENT_REFILL_MS - 1, "b"), 0);
@@ -94,7 +94,7 @@ END_TEST
 /* What is refused for one of the two reasons costs nothing of the other. */
 START_TEST(refused_ones_do_not_count)
 {
-	struct events e = {0};
+	struct events e = {};
 
 	ck_assert(event_admit(&e, "uid", EVENT_ATTACH_FAILED, START));
 	for (int i = 0; i < 1000; i++)

@@ -96,7 +96,7 @@ static size_t count_entries(const char *path)
 {
 	cleanup_free char *whole = xasprintf("%s/%s", t.top, path);
 	cleanup_close int dir = open(whole, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	struct strlist entries = {0};
+	struct strlist entries = {};
 	size_t n;
 
 	ok(file_list(dir, &entries, &t.err));

@@ -21,7 +21,7 @@ static void expect_own(
 START_TEST(the_oldest_is_forgotten)
 {
 	const struct address_owner db = {.pod_name = "db-0", .claim_name = "c"};
-	struct freed_addresses f = {0};
+	struct freed_addresses f = {};
 
 	freed_add(&f, &db, "10.0.0.1/8");
 	for (unsigned i = 0; i < FREED_MAX_ADDRESSES; i++) {
@@ -44,7 +44,7 @@ START_TEST(only_the_last_life_counts)
 	const struct address_owner next = {
 		.pod_name = "db-0", .claim_name = "b", .pod_uid = "2"};
 	const struct address_owner last = {.pod_name = "db-0", .claim_name = "c"};
-	struct freed_addresses f = {0};
+	struct freed_addresses f = {};
 
 	freed_add(&f, &first, "10.0.0.1");
 	freed_add(&f, &next, "10.0.0.2");
@@ -58,7 +58,7 @@ END_TEST
 
 START_TEST(a_named_claim_has_its_own_address)
 {
-	struct freed_addresses f = {0};
+	struct freed_addresses f = {};
 
 	freed_add(
 		&f, &(struct address_owner){.pod_name = "db-0", .claim_name = "a"}, "10.0.0.1");

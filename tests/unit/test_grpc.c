@@ -347,7 +347,7 @@ static void setup_server(void)
 	ck_assert_int_eq(uv_loop_init(&t.loop), 0);
 	fd = rpc_bind(t.path, getegid(), &err);
 	ck_assert(fd >= 0 && rpc_admit(fd, &err) == 0);
-	t.service = (struct service){0};
+	t.service = (struct service){};
 	t.server = grpc_server_new(&t.loop, &fd, &service_def, &t.service);
 }
 

@@ -99,7 +99,7 @@ static void write_large(void *ctx UNUSED, struct buf *body)
 }
 
 static const struct http_page pages[] = {
-	{"/small", "text/plain", write_small, NULL}, {"/large", "text/plain", write_large, NULL}, {0}};
+	{"/small", "text/plain", write_small, NULL}, {"/large", "text/plain", write_large, NULL}, {}};
 
 static void set_up(void)
 {

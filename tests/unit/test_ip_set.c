@@ -14,7 +14,7 @@ static struct ip origin;
 
 static struct ip_set set_of(uint64_t mask)
 {
-	struct ip_set set = {0};
+	struct ip_set set = {};
 
 	for (unsigned bit = 64; bit-- > 0;)
 		if (mask >> bit & 1)

@@ -75,7 +75,7 @@ static const struct count_row {
 START_TEST(a_request_is_counted_by_what_it_is)
 {
 	const struct count_row *r = &count_rows[_i];
-	struct kube_counts counts = {0};
+	struct kube_counts counts = {};
 
 	kube_count(&counts, r->method, r->path, r->query);
 	kube_count(&counts, r->method, r->path, r->query);
@@ -87,7 +87,7 @@ END_TEST
 
 START_TEST(kinds_of_requests_are_bounded)
 {
-	struct kube_counts counts = {0};
+	struct kube_counts counts = {};
 
 	for (int i = 0; i < 100; i++) {
 		cleanup_free char *path = xasprintf("/api/v1/kind%d/x", i);
@@ -103,7 +103,7 @@ END_TEST
 
 START_TEST(answers_are_counted_by_status)
 {
-	struct kube_counts counts = {0};
+	struct kube_counts counts = {};
 	struct kube_count *c = kube_count(&counts, "GET", "/version", NULL);
 
 	kube_count_end(c, 200);
@@ -400,7 +400,7 @@ START_TEST(a_token_is_read)
 {
 	const struct token_row *r = &token_rows[_i];
 	cleanup_free char *path = NULL;
-	struct kube_token token = {0};
+	struct kube_token token = {};
 	struct err err = ERR_INIT;
 	int outcome;
 
@@ -429,7 +429,7 @@ END_TEST
 START_TEST(a_token_is_read_again_when_its_file_is_another)
 {
 	cleanup_free char *path = NULL, *other = NULL;
-	struct kube_token token = {0};
+	struct kube_token token = {};
 	struct err err = ERR_INIT;
 
 	memcpy(directory + strlen(directory) - 6, "XXXXXX", 6);
@@ -463,7 +463,7 @@ END_TEST
 START_TEST(a_token_that_is_too_long_is_none)
 {
 	cleanup_free char *path = NULL, *text = xcalloc(1, 16385);
-	struct kube_token token = {0};
+	struct kube_token token = {};
 	struct err err = ERR_INIT;
 
 	memset(text, 'x', 16385);

@@ -49,7 +49,7 @@ static const struct token_row {
 START_TEST(a_token_states_its_end)
 {
 	const struct token_row *r = &token_rows[_i];
-	cleanup_token_claims struct token_claims claims = {0};
+	cleanup_token_claims struct token_claims claims = {};
 	struct err err = ERR_INIT;
 	const int outcome = token_claims_parse(r->token, &claims, &err);
 

@@ -218,7 +218,7 @@ START_TEST(directories_outlive_a_file)
 	cleanup_free char *token = path_of("a/token"), *data = path_of("a/..data");
 	cleanup_free char *elsewhere = path_of("a/elsewhere");
 	cleanup_free char *a = path_of("a"), *b = path_of("b"), *now = path_of("a/..2026");
-	struct strlist dirs = {0};
+	struct strlist dirs = {};
 
 	make_dir("a/..2026");
 	make_file("a/..2026/token");

@@ -163,7 +163,7 @@ static const char *find_kind(void)
 	static const char *const kinds[] = {"veth", "dummy"}; /* dummy has no maximum MTU */
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (nl_link_add(&t.host, "probe", kinds[i], NULL, 0, &t.err) < 0)
 			continue;
@@ -176,7 +176,7 @@ static const char *find_kind(void)
 
 static void add_address(const char *local, const char *peer, uint32_t flags)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct link_address a = {.flags = flags};
 
 	OK(nl_link_get(&t.host, LINK, &link, &t.err));
@@ -204,7 +204,7 @@ static void dress(int ifindex)
 /* The host has vf0, up, with an MTU, an address and alternative names that are not usual. */
 static void set_up(void)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	open_end(&t.pod, &t.ends.pod_netns_fd);
 	open_end(&t.host, &t.ends.host_netns_fd);
@@ -245,7 +245,7 @@ static struct link_info get(struct nl *nl, const char *name)
 
 static bool has(struct nl *nl, const char *name)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (nl_link_get(nl, name, &link, &t.err) == 0)
 		return true;
@@ -255,7 +255,7 @@ static bool has(struct nl *nl, const char *name)
 
 static bool has_marked(struct nl *nl)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	if (link_find(nl, MARK, &t.origin, NET1, &link, &t.err) == 0)
 		return true;
@@ -280,7 +280,7 @@ static void assert_on_host(void)
 	OK(link_origin_of(&t.host, &link, &now, &t.err));
 	ck_assert_uint_eq(now.addresses.n, t.origin.addresses.n);
 	strlist_fini(&now.altnames);
-	t.origin.altnames = (struct strlist){0};
+	t.origin.altnames = (struct strlist){};
 	if (!rec_equal(&rec_link_origin, &now, &t.origin))
 		ck_abort_msg("is %s\nwas %s", json_dumps(rec_encode(&rec_link_origin, &now), 0),
 			json_dumps(rec_encode(&rec_link_origin, &t.origin), 0));
@@ -393,7 +393,7 @@ END_TEST
 
 START_TEST(link_returns_into_its_bridge)
 {
-	cleanup_link_info struct link_info link = get(&t.host, LINK), bridge = {0}, port = {0}, back = {0};
+	cleanup_link_info struct link_info link = get(&t.host, LINK), bridge = {}, port = {}, back = {};
 
 	OK(nl_link_add(&t.host, "br0", "bridge", "02:00:00:00:00:b0", 0, &t.err));
 	bridge = get(&t.host, "br0");
@@ -421,7 +421,7 @@ END_TEST
 START_TEST(link_that_is_kept_down_is_brought_up_by_the_next_call)
 {
 	for (int i = 0; i < 2; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		struct device_attach_result ret;
 
 		OK(give_so(NET1, true, &ret));
@@ -440,7 +440,7 @@ END_TEST
 
 START_TEST(link_renamed_by_the_pod_is_left_so)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	link = get(&t.pod, NET1);
@@ -492,7 +492,7 @@ END_TEST
 
 START_TEST(taken_name_brings_the_link_back)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	add_link(&t.pod, NET1, NULL, &link);
 	give_fails(ERR_NAME_TAKEN);
@@ -504,7 +504,7 @@ END_TEST
 /* The pod's link of the same name as ours has on the host is not in the way. */
 START_TEST(name_on_the_host_may_be_taken_in_the_pod)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	add_link(&t.pod, LINK, NULL, &link);
 	give_ok(NET1, NET1, false);
@@ -515,7 +515,7 @@ END_TEST
 
 START_TEST(both_names_taken_in_the_pod_leave_the_link_on_the_host)
 {
-	cleanup_link_info struct link_info link = {0}, other = {0};
+	cleanup_link_info struct link_info link = {}, other = {};
 
 	add_link(&t.pod, LINK, NULL, &link);
 	add_link(&t.pod, NET1, NULL, &other);
@@ -526,7 +526,7 @@ END_TEST
 
 START_TEST(alternative_name_taken_in_the_pod_leaves_the_link_on_the_host)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	add_link(&t.pod, "enp1s0v0", NULL, &link);
 	give_fails(ERR_CONFLICT);
@@ -619,7 +619,7 @@ END_TEST
 
 START_TEST(failure_after_a_crash_brings_back_as_recorded)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct device_attach_result ret;
 
 	requests_reset(2, INT_MAX);
@@ -689,7 +689,7 @@ static void spoil(void)
 
 START_TEST(take_restores_everything)
 {
-	cleanup_link_info struct link_info other = {0};
+	cleanup_link_info struct link_info other = {};
 
 	add_link(&t.host, "lo1", NULL, &other);
 	give_ok(NET1, NET1, false);
@@ -711,7 +711,7 @@ static void assert_no_xdp(void)
 
 START_TEST(xdp_program_of_the_pods_does_not_come_back)
 {
-	cleanup_link_info struct link_info link = {0}, now = {0};
+	cleanup_link_info struct link_info link = {}, now = {};
 
 	if (_i == LINK_XDP_DRIVER && strcmp(t.kind, "veth") != 0)
 		return; /* the driver of dummy links has none */
@@ -731,7 +731,7 @@ END_TEST
 /* The host's own stays with the link, in the pod and back. */
 START_TEST(xdp_program_of_the_hosts_is_kept)
 {
-	cleanup_link_info struct link_info link = get(&t.host, LINK), with = {0}, now = {0};
+	cleanup_link_info struct link_info link = get(&t.host, LINK), with = {}, now = {};
 
 	attach_xdp(&t.host, link.ifindex, XDP_FLAGS_SKB_MODE);
 	with = get(&t.host, LINK);
@@ -755,9 +755,9 @@ END_TEST
 /* A BPF link holds it, which only its owner can close: the pod's link comes back all the same. */
 START_TEST(xdp_program_that_cannot_be_detached_is_a_difference)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	cleanup_close int program = load_xdp(), held = -1;
-	union bpf_attr attr = {0};
+	union bpf_attr attr = {};
 
 	give_ok(NET1, NET1, false);
 	link = get(&t.pod, NET1);
@@ -799,7 +799,7 @@ END_TEST
 
 START_TEST(one_failure_does_not_keep_the_rest_from_being_restored)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	spoil();
@@ -819,7 +819,7 @@ END_TEST
 /* The adapter's administrator has fixed it meanwhile. */
 START_TEST(address_that_cannot_be_set_is_told_and_the_rest_restored)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	spoil();
@@ -839,7 +839,7 @@ END_TEST
 
 START_TEST(taking_twice_leaves_the_host_alone)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	ck_assert_int_eq(take(), 0);
@@ -854,7 +854,7 @@ END_TEST
 
 START_TEST(taking_what_is_gone_says_so)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	link = get(&t.pod, NET1);
@@ -867,7 +867,7 @@ END_TEST
  * it. */
 START_TEST(link_that_the_kernel_returned_gets_its_name_back)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	link = get(&t.pod, NET1);
@@ -939,7 +939,7 @@ END_TEST
 
 START_TEST(link_of_another_kind_is_not_reclaimed)
 {
-	cleanup_link_info struct link_info link = {0}, now = {0};
+	cleanup_link_info struct link_info link = {}, now = {};
 
 	OK(nl_link_add(&t.host, "other", "bridge", NULL, 0, &t.err));
 	link = get(&t.host, "other");
@@ -964,7 +964,7 @@ static struct link_info get_renamed(void)
 
 START_TEST(link_whose_name_is_taken_comes_back_under_another)
 {
-	cleanup_link_info struct link_info other = {0}, link = {0};
+	cleanup_link_info struct link_info other = {}, link = {};
 
 	give_ok(NET1, NET1, false);
 	spoil();
@@ -986,8 +986,8 @@ END_TEST
 
 START_TEST(name_of_the_pods_is_not_left_on_a_link_that_is_reclaimed)
 {
-	cleanup_link_info struct link_info other = {0}, link = return_as_kernel_does("mine"),
-					   renamed = {0};
+	cleanup_link_info struct link_info other = {}, link = return_as_kernel_does("mine"),
+					   renamed = {};
 
 	add_link(&t.host, LINK, NULL, &other);
 	OK(link_reclaim(&t.host, &link, MARK, &t.origin, &t.err));
@@ -1005,7 +1005,7 @@ static const char *const dressed_altnames[] = {"enp1s0v0", "a-name-longer-than-f
 
 START_TEST(link_comes_back_without_an_alternative_name_that_is_taken)
 {
-	cleanup_link_info struct link_info other = {0}, link = {0};
+	cleanup_link_info struct link_info other = {}, link = {};
 
 	give_ok(NET1, NET1, false);
 	add_link(&t.host, "taker", NULL, &other);
@@ -1072,7 +1072,7 @@ END_TEST
 /* The kernel's own answer. */
 START_TEST(mtu_that_the_link_cannot_have_any_more)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	give_ok(NET1, NET1, false);
 	t.origin.numbers[LINK_MTU].v = 1 << 20;
@@ -1130,7 +1130,7 @@ static bool is_ifb(const void *ctx UNUSED, const struct link_info *link)
 
 START_TEST(link_that_was_put_in_its_place_is_sent_back)
 {
-	cleanup_link_info struct link_info there = {0}, here = {0};
+	cleanup_link_info struct link_info there = {}, here = {};
 
 	give_ok(NET1, NET1, false);
 	requests.before_move = replace_link;
@@ -1161,7 +1161,7 @@ END_TEST
 
 START_TEST(link_of_another_kind_is_not_let_out)
 {
-	cleanup_link_info struct link_info link = {0}, forged = {0};
+	cleanup_link_info struct link_info link = {}, forged = {};
 
 	give_ok(NET1, NET1, false);
 	link = get(&t.pod, NET1);
@@ -1178,7 +1178,7 @@ END_TEST
 /* udev names what arrives, at the same time as we do. */
 static void add_altname_meanwhile(void)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 
 	if (link_find(&t.host, MARK, &t.origin, LINK, &link, &err) == 0)
@@ -1199,7 +1199,7 @@ END_TEST
 
 static int check_name(const char *name, const char *claim_uid)
 {
-	struct name_list list = {0};
+	struct name_list list = {};
 	int rc;
 
 	strlist_add(&list.names, "free");
@@ -1213,7 +1213,7 @@ static int check_name(const char *name, const char *claim_uid)
 
 START_TEST(names_in_the_pod_collide)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	add_link(&t.pod, "eth0", NULL, &link);
 	OK(nl_link_add_altname(&t.pod, link.ifindex, "alt0", &t.err));
@@ -1235,11 +1235,11 @@ START_TEST(marks_of_unknown_claims_are_leftovers)
 {
 	static const char *const aliases[] = {"netclaim:lost:vf1", "netclaim:" UID ":vf2",
 		"netclaim:no device", "somebody's"};
-	cleanup_link_list struct link_list found = {0};
-	struct strlist known = {0};
+	cleanup_link_list struct link_list found = {};
+	struct strlist known = {};
 
 	for (size_t i = 0; i < ARRAY_SIZE(aliases); i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		char name[IFNAMSIZ];
 
 		(void)snprintf(name, sizeof(name), "some%zu", i);
@@ -1294,7 +1294,7 @@ END_TEST
 START_TEST(origin_survives_the_claims_status)
 {
 	json_t *tree = rec_encode(&rec_link_origin, &t.origin);
-	struct link_origin back = {0};
+	struct link_origin back = {};
 
 	ck_assert_str_eq(json_string_value(json_object_get(tree, "Name")), LINK);
 	OK(rec_decode(&rec_link_origin, tree, REC_LENIENT, "", NULL, &back, &t.err));
@@ -1348,9 +1348,9 @@ END_TEST
 
 START_TEST(alias_and_alternative_name_that_are_no_text_come_back)
 {
-	cleanup_link_info struct link_info link = get(&t.host, LINK), now = {0};
+	cleanup_link_info struct link_info link = get(&t.host, LINK), now = {};
 	static char altname[] = "alt\xe9", alias[LINK_ALIAS_SIZE];
-	struct link_origin before, origin = {0};
+	struct link_origin before, origin = {};
 	json_t *tree;
 
 	memset(alias, 0xe9, sizeof(alias) - 1);
@@ -1381,7 +1381,7 @@ END_TEST
 /* The pod has renamed it to what is no text: it is attached, and called by its name of before. */
 START_TEST(name_that_is_no_text_is_not_answered)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct device_attach_result ret;
 
 	give_ok(NET1, NET1, false);
@@ -1412,7 +1412,7 @@ static void make_new(const char *boot)
 
 START_TEST(what_a_new_boot_makes_new_is_not_compared)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	make_new("1f0c1f0c-0000-4000-8000-000000000000");
 	log_capture();

@@ -30,7 +30,7 @@ static const char *const protocols[UINT8_MAX + 1] = {[RTPROT_KERNEL] = "kernel",
 static struct strlist split(const char *text, const char *separators)
 {
 	cleanup_free char *copy = xstrdup(text ? text : "");
-	struct strlist words = {0};
+	struct strlist words = {};
 	char *rest = NULL;
 
 	for (const char *word = strtok_r(copy, separators, &rest); word;
@@ -127,11 +127,11 @@ static bool comes_first(const struct link_route *a, const struct link_route *b)
 }
 
 // NOLINTBEGIN(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp): the names of the linker's --wrap
-__typeof__(nl_route_find) __wrap_nl_route_find;
-__typeof__(nl_route_add) __wrap_nl_route_add, __wrap_nl_route_prepend, __wrap_nl_route_del;
+typeof(nl_route_find) __wrap_nl_route_find;
+typeof(nl_route_add) __wrap_nl_route_add, __wrap_nl_route_prepend, __wrap_nl_route_del;
 
-__typeof__(nl_link_get_by_index) __wrap_nl_link_get_by_index;
-__typeof__(nl_route_follow_original) __wrap_nl_route_follow_original;
+typeof(nl_link_get_by_index) __wrap_nl_link_get_by_index;
+typeof(nl_route_follow_original) __wrap_nl_route_follow_original;
 
 bool __wrap_nl_route_follow_original(struct nl *nl UNUSED, struct link_route *copy UNUSED)
 {
@@ -141,7 +141,7 @@ bool __wrap_nl_route_follow_original(struct nl *nl UNUSED, struct link_route *co
 int __wrap_nl_link_get_by_index(
 	struct nl *nl UNUSED, int ifindex, struct link_info *ret, struct err *err UNUSED)
 {
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	(void)snprintf(ret->name, sizeof(ret->name), "%s", link_names[ifindex]);
 	if (ifindex != ETH0)
 		(void)snprintf(ret->alias, sizeof(ret->alias), "netclaim:uid:%s", ret->name);
@@ -280,7 +280,7 @@ START_TEST(description)
 	const struct link_origin origin = {.routes = {host_routes, ARRAY_SIZE(host_routes)}};
 	struct link_address addresses[] = {{.local = ip_prefix_from("10.0.0.5/24")},
 		{.local = ip_prefix_from("fe80::5/64"), .scope = RT_SCOPE_LINK}};
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_route_list struct route_list routes = {};
 	struct device_config config;
 
 	config_init(&config, descriptions[_i].config);
@@ -533,7 +533,7 @@ START_TEST(input)
 		.flags = c->flags,
 		.is_temporary = c->is_slaac};
 	struct pod_routing pod = {.v6 = c->v6, .marked = {infos, ARRAY_SIZE(infos)}};
-	cleanup_route_list struct route_list planned = {0};
+	cleanup_route_list struct route_list planned = {};
 	struct device_config config;
 	const struct claimed_link link = {infos, &config, .addresses = {&address, 1}};
 	struct err err;
@@ -566,7 +566,7 @@ START_TEST(planned_routes_are_known_by_table_or_metric)
 		IN_OWN_TABLES "; " IN_MAIN "; 10.6.0.0/16 net1 112; 10.5.0.0/16 eth0 boot" COPY
 			      "; 0.0.0.0/32 net1 112 table 2110000002");
 	for (int in_any_table = 0; in_any_table < 2; in_any_table++) {
-		cleanup_route_list struct route_list found = {0};
+		cleanup_route_list struct route_list found = {};
 
 		ck_assert_int_eq(pod_routes_read_planned(&pod, in_any_table, &found, &err), 0);
 		assert_routes("planned", &found,

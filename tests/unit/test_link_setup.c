@@ -152,7 +152,7 @@ static void set_up(void)
 		{.address = ip_prefix_from("fd01::7"), .mac = "02:00:00:00:00:07", .flags = NTF_ROUTER},
 		{.address = ip_prefix_from("10.1.0.8"), .flags = NTF_PROXY},
 	};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	open_end(&t.pod, &t.ends.pod_netns_fd);
 	open_end(&t.host, &t.ends.host_netns_fd);
@@ -238,7 +238,7 @@ static int take(void)
 
 static void describe_rules(int family, struct buf *to)
 {
-	cleanup_rule_list struct rule_list list = {0};
+	cleanup_rule_list struct rule_list list = {};
 
 	OK(nl_rule_list(&t.pod, family, LINK_PROTO, &list, &t.err));
 	for (size_t i = 0; i < list.n; i++) {
@@ -251,7 +251,7 @@ static void describe_rules(int family, struct buf *to)
 
 static void describe_neighbors(int ifindex, struct buf *to)
 {
-	cleanup_neighbor_list struct neighbor_list list = {0};
+	cleanup_neighbor_list struct neighbor_list list = {};
 
 	OK(nl_neighbor_list(&t.pod, ifindex, &list, &t.err));
 	for (int v6 = 0; v6 < 2; v6++) /* their order is that of a hash */
@@ -267,8 +267,8 @@ static void describe_neighbors(int ifindex, struct buf *to)
 static char *describe(void)
 {
 	cleanup_link_info struct link_info link = get(&t.pod, NET1);
-	cleanup_address_list struct address_list addresses = {0};
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_address_list struct address_list addresses = {};
+	cleanup_route_list struct route_list routes = {};
 	struct buf to = BUF_INIT;
 
 	ck_assert_str_eq(link.alias, MARK);
@@ -352,7 +352,7 @@ END_TEST
 START_TEST(second_call_completes_the_first)
 {
 	for (int i = 0; i < 2; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		struct device_attach_result ret;
 
 		ask_for(ALL_OPTIONS);
@@ -371,7 +371,7 @@ END_TEST
 
 START_TEST(what_the_pod_has_changed_is_left_so)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct device_attach_result ret;
 
 	ask_for(ALL_OPTIONS);
@@ -485,7 +485,7 @@ END_TEST
 
 START_TEST(link_inherits_what_it_has_on_the_host)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct device_attach_result ret;
 	struct link_origin now;
 
@@ -512,7 +512,7 @@ END_TEST
 START_TEST(rules_of_others_are_left_alone)
 {
 	struct link_rule other = {.family = AF_INET, .priority = 32765, .source = ip_prefix_from("10.5.0.0/24"), .table = 100};
-	cleanup_rule_list struct rule_list rules = {0};
+	cleanup_rule_list struct rule_list rules = {};
 
 	OK(nl_rule_add(&t.pod, &other, &t.err));
 	ask_for("{'rules': [{'source': '10.5.0.0/24', 'table': 100}, {'source': '10.6.0.0/24', 'table': 100}]}");
@@ -541,7 +541,7 @@ START_TEST(rule_is_listed_as_it_was_added)
 	};
 
 	ARRAY_FOR_EACH (const struct link_rule, each, added, ARRAY_SIZE(added)) {
-		cleanup_rule_list struct rule_list rules = {0};
+		cleanup_rule_list struct rule_list rules = {};
 		struct link_rule rule = *each;
 
 		rule.priority = 100;

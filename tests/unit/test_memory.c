@@ -104,7 +104,7 @@ static void make_message(json_t *make(unsigned i), struct buf *ret)
 
 static void read_message(const struct buf *message, struct device_list *ret)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_int_eq(mp_check(mp_open(&doc, message->data, message->len), &err), 0);
@@ -114,7 +114,7 @@ static void read_message(const struct buf *message, struct device_list *ret)
 
 static void report(const struct manager_type *manager, const struct buf *message)
 {
-	struct device_list list = {0};
+	struct device_list list = {};
 
 	read_message(message, &list);
 	inventory_report(&tables, manager, &list);
@@ -170,7 +170,7 @@ END_TEST
 START_TEST(unpacked_device)
 {
 	cleanup_buf struct buf message = BUF_INIT;
-	struct device_list list = {0};
+	struct device_list list = {};
 	size_t before, bytes;
 
 	make_message(virtual_function, &message);

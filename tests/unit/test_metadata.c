@@ -56,7 +56,7 @@ static void write_ok(const char *request)
 
 static void remove_ok(void)
 {
-	struct strlist requests = {0};
+	struct strlist requests = {};
 
 	ck_assert_msg(metadata_requests(&t.m, &t.claim, &requests, &t.err) == 0, "%s",
 		t.err.message);
@@ -335,7 +335,7 @@ END_TEST
 
 static bool has_requests(const char *const *expected, size_t n)
 {
-	struct strlist requests = {0};
+	struct strlist requests = {};
 	bool all;
 
 	ck_assert_int_eq(metadata_requests(&t.m, &t.claim, &requests, &t.err), 0);
@@ -405,7 +405,7 @@ START_TEST(test_links_are_not_followed)
 	cleanup_free char *target = xasprintf("%s/target", t.dir);
 	cleanup_free char *of_claim = xasprintf("%s/default_c1", store);
 	cleanup_free char *kept = xasprintf("%s/kept", target);
-	struct strlist none = {0};
+	struct strlist none = {};
 
 	ck_assert_int_eq(mkdir(store, 0755), 0);
 	ck_assert_int_eq(mkdir(target, 0755), 0);

@@ -5,10 +5,10 @@
 #include "statd/metrics/metrics.h"
 #include "tests/unit/unit.h"
 
-static const struct metric plain = {"x_total", METRIC_COUNTER, {0}, "All \\ of\nthem \"here\"."};
+static const struct metric plain = {"x_total", METRIC_COUNTER, {}, "All \\ of\nthem \"here\"."};
 static const struct metric labelled = {"y", METRIC_GAUGE, {"manager", "pool"}, "Some."};
 static const struct metric timed = {"z_seconds", METRIC_HISTOGRAM, {"operation"}, "Time."};
-static const struct metric bare = {"b_seconds", METRIC_HISTOGRAM, {0}, "Time."};
+static const struct metric bare = {"b_seconds", METRIC_HISTOGRAM, {}, "Time."};
 
 START_TEST(help_is_escaped)
 {
@@ -86,7 +86,7 @@ static const struct {
 START_TEST(duration)
 {
 	const uint64_t took_ns = durations[_i].took_ns;
-	struct metrics m = {0};
+	struct metrics m = {};
 
 	metrics_answered(&m, API_POD_ATTACH, ERR_BUSY, took_ns);
 	ck_assert_uint_eq(m.operations[OPERATION_ATTACH].buckets[durations[_i].bucket], 1);
@@ -97,8 +97,8 @@ END_TEST
 
 START_TEST(other_methods_are_not_counted)
 {
-	const struct metrics none = {0};
-	struct metrics m = {0};
+	const struct metrics none = {};
+	struct metrics m = {};
 
 	metrics_answered(&m, API_POD_CHECK, ERR_NONE, 1);
 	ck_assert_mem_eq(&m, &none, sizeof(m));

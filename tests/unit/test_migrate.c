@@ -72,7 +72,7 @@ START_TEST(old_row_is_converted)
 	cleanup_free char *text =
 		xasprintf("{'devices': [{'DeviceName': 'd', 'Manager': 'dummy', %s}]}",
 			old_rows[_i].members);
-	struct alloc_row row = {0};
+	struct alloc_row row = {};
 	struct claim_record record = {
 		.version = {old_rows[_i].version, true}, .devices = {&row, 1}};
 	cleanup_free char *result = NULL;

@@ -12,7 +12,7 @@
 
 static int scan(const void *data, size_t len, size_t max, struct err *err)
 {
-	struct mp_scan s = {0};
+	struct mp_scan s = {};
 	int r = mp_scan(&s, data, len, max, err);
 
 	if (r > 0)
@@ -22,7 +22,7 @@ static int scan(const void *data, size_t len, size_t max, struct err *err)
 
 static int decode(const void *data, size_t len, json_t **ret, struct err *err)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	if (mp_read(&doc, data, len, LIMIT, err) != (ssize_t)len)
 		return -1;
@@ -103,7 +103,7 @@ START_TEST(test_pieces)
 		"\"c\":{\"d\":null,\"e\":-70000}}";
 	cleanup_buf struct buf packed = BUF_INIT;
 	json_t *tree = json_loads(text, 0, NULL), *back;
-	struct mp_scan s = {0};
+	struct mp_scan s = {};
 	struct err err;
 
 	mp_encode(tree, &packed);
@@ -153,7 +153,7 @@ END_TEST
 START_TEST(test_find)
 {
 	json_auto_t *tree = json_loads("{\"a\":[1,{\"x\":\"y\"},[]],\"bc\":{\"d\":\"e\"}}", 0, NULL);
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	const msgpack_object *root = mp_of_tree(&doc, tree);
 	cleanup_free char *text = mp_strdup(mp_find(mp_find(root, "bc"), "d"));
 
@@ -168,7 +168,7 @@ START_TEST(test_many_keys)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
 	struct err err = ERR_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	char key[16];
 
 	mp_put_map(&bytes, 1000);

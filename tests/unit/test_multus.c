@@ -101,7 +101,7 @@ START_TEST(annotation)
 {
 	cleanup_free char *text = json_of(selections[_i].annotation);
 	cleanup_buf struct buf is = BUF_INIT;
-	struct selections found = {0};
+	struct selections found = {};
 	struct err err = ERR_INIT;
 	int outcome = selections_parse(text, "ns", &found, &err);
 
@@ -123,7 +123,7 @@ END_TEST
 START_TEST(too_many_networks)
 {
 	cleanup_buf struct buf text = BUF_INIT;
-	struct selections found = {0};
+	struct selections found = {};
 	struct err err;
 
 	for (size_t i = 0; i <= MULTUS_MAX_NETWORKS; i++)
@@ -176,7 +176,7 @@ START_TEST(checkpoint)
 {
 	cleanup_free char *text = xasprintf("{'Data': {'PodDeviceEntries': [%s]}, 'Checksum': 1}", checkpoints[_i].entries);
 	cleanup_free char *json = json_of(text);
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err = ERR_INIT;
 	int outcome = grants_of_checkpoint(json, strlen(json), UID, checkpoints[_i].release, &found, &err);
 
@@ -205,7 +205,7 @@ START_TEST(order_of_the_pod)
 	json_t *pod = tree_of("{'spec': {'initContainers': [{'name': 'init'}], 'containers': [{'name': 'c1'}, {'name': 'c2'}]}}");
 	cleanup_free char *text = xasprintf("{'Data': {'PodDeviceEntries': [%s]}}", orders[_i].entries);
 	cleanup_free char *json = json_of(text);
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err;
 
 	ck_assert_int_ge(grants_of_checkpoint(json, strlen(json), UID, orders[_i].release, &found, &err), 0);
@@ -231,7 +231,7 @@ static const struct {
 START_TEST(broken_checkpoint)
 {
 	cleanup_free char *json = json_of(broken_checkpoints[_i].text);
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_int_eq(grants_of_checkpoint(json, strlen(json), UID, MULTUS_NOW, &found, &err), -1);
@@ -243,7 +243,7 @@ END_TEST
 START_TEST(no_entries)
 {
 	static const char text[] = "{\"Data\": {\"PodDeviceEntries\": null, \"RegisteredDevices\": {}}}";
-	struct grants found = {0};
+	struct grants found = {};
 	struct err err;
 
 	ck_assert_int_eq(grants_of_checkpoint(text, strlen(text), UID, MULTUS_NOW, &found, &err), 1);
@@ -268,7 +268,7 @@ START_TEST(answers)
 	buf_put(&framed, &(char){sizeof(answer_bytes) - 1}, 1);
 	buf_put(&framed, answer_bytes, sizeof(answer_bytes) - 1);
 	for (size_t i = 0; i < ARRAY_SIZE(forms); i++) {
-		struct grants found = {0};
+		struct grants found = {};
 		struct err err = ERR_INIT;
 		json_t *pods = answer_decode(forms[i].bytes ? forms[i].bytes : framed.data,
 			forms[i].bytes ? forms[i].len : framed.len, &err);
@@ -329,7 +329,7 @@ START_TEST(cdi_devices)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct grants found = {0};
+		struct grants found = {};
 		struct err err;
 
 		ck_assert_int_eq(grants_of_answer(pods, "ns", "p", rows[i].release, &found, &err), 0);
@@ -593,7 +593,7 @@ static json_t *pod_with(const char *networks, const char *default_network, const
 /* A text in a text has its quotes escaped. */
 static void run(json_t *pod, const char *kubelet, struct assignment *ret)
 {
-	struct grants grants = {0};
+	struct grants grants = {};
 	struct assign_input in = {
 		.pod = pod,
 		.definitions = tree_of(definitions),

@@ -64,7 +64,7 @@ START_TEST(test_streams_are_the_same_at_any_cut)
 	put_raw_frame(&wire, MUX_RUNTIME, "", 0);
 	for (size_t step = 1; step <= wire.len; step++) {
 		struct streams s = {.plugin = BUF_INIT};
-		struct mux mux = {0};
+		struct mux mux = {};
 
 		for (size_t at = 0; at < wire.len; at += step)
 			feed(&mux, &s, wire.data + at, MIN(step, wire.len - at));
@@ -84,7 +84,7 @@ START_TEST(test_frames_sent_hold_at_most_4096_bytes)
 		cleanup_free uint8_t *data = xcalloc(sizes[i], 1);
 		cleanup_buf struct buf wire = BUF_INIT;
 		struct streams s = {.plugin = BUF_INIT};
-		struct mux mux = {0};
+		struct mux mux = {};
 		size_t at = 0;
 
 		for (size_t k = 0; k < sizes[i]; k++)
@@ -126,13 +126,13 @@ START_TEST(test_length_is_bounded)
 	const uint8_t *at = (const uint8_t *)header;
 	size_t len = sizeof(header);
 	struct err err = ERR_INIT;
-	struct mux mux = {0};
+	struct mux mux = {};
 	struct mux_piece piece;
 
 	ck_assert_int_eq(mux_take(&mux, &at, &len, &piece, &err), 0);
 	ck_assert_uint_eq(mux.left, (16u << 20) + 10);
 
-	mux = (struct mux){0};
+	mux = (struct mux){};
 	header[1] = htobe32((16u << 20) + 11);
 	at = (const uint8_t *)header;
 	len = sizeof(header);

@@ -428,7 +428,7 @@ static void store(
 /* Lists the slices, and does all steps of a plan. Returns them as "+100 ~99 -": created, changed, deleted. */
 static char *reconcile(struct names_world *w, json_t *slices)
 {
-	cleanup_strlist struct strlist steps = {0};
+	cleanup_strlist struct strlist steps = {};
 	struct endpoints endpoints;
 	struct names_plan plan;
 
@@ -540,7 +540,7 @@ static void add_line(
 /* The slices have each endpoint once, with its family and ports, and nothing else. */
 static void check_slices(const struct names_world *w, const json_t *slices)
 {
-	cleanup_strlist struct strlist found = {0}, wanted = {0};
+	cleanup_strlist struct strlist found = {}, wanted = {};
 	struct endpoints endpoints;
 
 	JSON_FOR_EACH_MEMBER (name, slice, slices) {

@@ -245,14 +245,14 @@ static const struct link_case {
 	uint64_t steps;
 	struct link_facts facts;
 } link_cases[] = {
-	{LINK_UNSEEN, D(ATTACH), {0}},
+	{LINK_UNSEEN, D(ATTACH), {}},
 	{LINK_UNSEEN, D(CHECK) | D(ATTACH) | D(RDMA), {.enters = true, .has_rdma = true}},
 	/* the filter is in force before the link is there; a guard needs the link */
 	{LINK_UNSEEN, D(FILTER) | D(ATTACH), {.lacks_filter = true, .lacks_guard = true}},
 	{LINK_UNSEEN, D(ATTACH), {.has_sysctls = true, .lacks_settings = true}},
 
 	/* a new link has lost its sysctls and its qdisc, whatever its row says */
-	{LINK_DOWN, D(UP), {0}},
+	{LINK_DOWN, D(UP), {}},
 	{LINK_DOWN, D(SYSCTL) | D(UP), {.has_sysctls = true}},
 	{LINK_DOWN, D(SYSCTL) | D(UP), {.lacks_sysctls = true}},
 	{LINK_DOWN, D(GUARD) | D(UP), {.has_bandwidth = true}},

@@ -88,7 +88,7 @@ END_TEST
 /* A vxlan link: one of the few kinds that a protocol may keep down. */
 static struct link_info add_vxlan(const char *name)
 {
-	const struct ifinfomsg body = {0};
+	const struct ifinfomsg body = {};
 	struct nl_msg *msg = nl_request(
 		RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, &body, sizeof(body));
 	struct nlattr *info, *data;
@@ -118,7 +118,7 @@ static void give_reason_to_be_down(int ifindex)
 
 START_TEST(link_that_is_kept_down_for_a_reason_is_not_any_more)
 {
-	cleanup_link_info struct link_info link = add_vxlan("vx7"), down = {0}, now = {0};
+	cleanup_link_info struct link_info link = add_vxlan("vx7"), down = {}, now = {};
 
 	ck_assert_uint_eq(link.numbers[LINK_PROTO_DOWN], 0);
 	ck_assert(link.known >> LINK_PROTO_DOWN & 1);
@@ -134,7 +134,7 @@ END_TEST
 
 START_TEST(group_is_set_at_creation_and_with_the_alias)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 
 	OK(nl_link_add(&nl, "eth7", "veth", NULL, 0x6e636c6d, &err));
 	OK(nl_link_get(&nl, "eth7", &link, &err));
@@ -149,7 +149,7 @@ END_TEST
 
 START_TEST(alternative_name_finds_the_link_and_is_told_apart)
 {
-	cleanup_link_info struct link_info link = add("eth7"), found = {0};
+	cleanup_link_info struct link_info link = add("eth7"), found = {};
 
 	OK(nl_link_add_altname(&nl, link.ifindex, "alt7", &err));
 	OK(nl_link_get(&nl, "alt7", &found, &err));
@@ -175,7 +175,7 @@ static bool has_alias(const void *ctx, const struct link_info *link)
 START_TEST(link_with_many_long_alternative_names)
 {
 	enum { MANY = 400 };
-	cleanup_link_info struct link_info link = add("eth7"), again = {0};
+	cleanup_link_info struct link_info link = add("eth7"), again = {};
 	char altname[LINK_ALTNAME_SIZE];
 
 	for (int i = 0; i < MANY; i++) {
@@ -190,7 +190,7 @@ START_TEST(link_with_many_long_alternative_names)
 	ck_assert_str_eq(again.name, "eth7");
 	ck_assert_uint_eq(again.altnames.n, MANY);
 	link_info_fini(&again);
-	again = (struct link_info){0};
+	again = (struct link_info){};
 	FAIL(nl_link_get_by_index(&nl, link.ifindex + 1000, &again, &err));
 	ck_assert_int_eq(err.kind, ERR_NOT_FOUND);
 }
@@ -198,11 +198,11 @@ END_TEST
 
 START_TEST(one_of_many_links_is_found)
 {
-	cleanup_link_info struct link_info found = {0};
+	cleanup_link_info struct link_info found = {};
 	char name[IFNAMSIZ];
 
 	for (int i = 0; i < 200; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		(void)snprintf(name, sizeof(name), "many%d", i);
 		OK(nl_link_add(&nl, name, "bridge", NULL, 0, &err));
@@ -234,7 +234,7 @@ static pid_t start_churning(void)
 
 	ck_assert_int_ge(pid, 0);
 	while (pid == 0) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (nl_link_add(&nl, "churn", "bridge", NULL, 0, &err) < 0 ||
 			nl_link_get(&nl, "churn", &link, &err) < 0 ||
@@ -247,7 +247,7 @@ static pid_t start_churning(void)
 /* The kernel says of a dump that links came or went meanwhile, so that one may be missing. */
 START_TEST(listing_that_was_disturbed_is_repeated)
 {
-	struct nl own = {0};
+	struct nl own = {};
 	pid_t churning;
 	int status;
 
@@ -255,7 +255,7 @@ START_TEST(listing_that_was_disturbed_is_repeated)
 	churning = start_churning();
 	OK(nl_init(&own, -1, &err));
 	for (int i = 0; i < 100; i++) {
-		cleanup_link_info struct link_info found = {0};
+		cleanup_link_info struct link_info found = {};
 
 		FAIL(nl_link_find(&own, has_alias, "nobody's", &found, &err));
 		ck_assert_msg(
@@ -297,7 +297,7 @@ struct disturbance {
 static bool disturb(const void *ctx, const struct link_info *link)
 {
 	struct disturbance *d = *(struct disturbance *const *)ctx;
-	cleanup_link_info struct link_info churn = {0};
+	cleanup_link_info struct link_info churn = {};
 
 	clock_ms += d->link_ms;
 	if (strcmp(link->name, "lo") != 0)
@@ -314,9 +314,9 @@ START_TEST(listing_a_pods_links_ends)
 {
 	static const int dumps[] = {16, 2, 1};
 	struct disturbance d = {.link_ms = _i == 2 ? 50 : 0}, *ctx = &d;
-	cleanup_link_info struct link_info found = {0};
+	cleanup_link_info struct link_info found = {};
 	cleanup_close int fd = _i > 0 ? open_plain() : -1;
-	cleanup_nl struct nl own = {0};
+	cleanup_nl struct nl own = {};
 
 	add_many(100);
 	OK(nl_init(&own, fd, &err));
@@ -373,12 +373,12 @@ END_TEST
 /* Makes a link with an address in another namespace, which gets this number in ours. */
 static void add_elsewhere(const char *name, const char *address, int id)
 {
-	const struct rtgenmsg head = {0};
+	const struct rtgenmsg head = {};
 	struct nl_msg *msg = nl_request(RTM_NEWNSID, 0, &head, sizeof(head));
 	cleanup_close int here = open("/proc/self/ns/net", O_RDONLY);
 	static int there; /* the namespace ends when it is closed */
-	struct link_address a = {0};
-	cleanup_nl struct nl other = {0};
+	struct link_address a = {};
+	cleanup_nl struct nl other = {};
 	struct link_info link;
 
 	ck_assert_int_eq(unshare(CLONE_NEWNET), 0);
@@ -400,7 +400,7 @@ static void add_elsewhere(const char *name, const char *address, int id)
 
 START_TEST(socket_looks_into_another_namespace)
 {
-	cleanup_address_list struct address_list list = {0};
+	cleanup_address_list struct address_list list = {};
 	struct link_info link;
 
 	add_elsewhere("eth9", "10.1.2.3/24", 7);
@@ -421,10 +421,10 @@ END_TEST
 /* A pod with so many addresses that they are not read in time keeps no other from being read. */
 START_TEST(list_that_is_given_up_is_not_in_the_way)
 {
-	const struct ifaddrmsg all = {0};
+	const struct ifaddrmsg all = {};
 	cleanup_nl_msg struct nl_msg *msg = nl_request(RTM_GETADDR, NLM_F_DUMP, &all, sizeof(all));
 	struct nl_answer late = {.end_ms = 1};
-	cleanup_address_list struct address_list list = {0};
+	cleanup_address_list struct address_list list = {};
 	struct link_info link;
 
 	add_elsewhere("eth9", "10.1.2.3/24", 7);
@@ -455,8 +455,8 @@ START_TEST(socket_of_somebody_else_acts_where_it_was_opened)
 		struct sockaddr_nl any = {.nl_family = AF_NETLINK};
 		cleanup_close int fd =
 			socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-		cleanup_link_info struct link_info link = {0};
-		cleanup_nl struct nl other = {0};
+		cleanup_link_info struct link_info link = {};
+		cleanup_nl struct nl other = {};
 
 		ck_assert_int_ge(fd, 0);
 		if (bound)
@@ -468,7 +468,7 @@ START_TEST(socket_of_somebody_else_acts_where_it_was_opened)
 		OK(nl_link_get(&other, bound ? "there1" : "there0", &link, &err));
 	}
 	/* the first of them was opened where set_up() had opened its own */
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	OK(nl_link_get(&nl, "there0", &link, &err));
 }
 END_TEST
@@ -477,7 +477,7 @@ END_TEST
 
 static unsigned port_of(int fd)
 {
-	struct sockaddr_nl address = {0};
+	struct sockaddr_nl address = {};
 	socklen_t len = sizeof(address);
 
 	ck_assert_int_eq(getsockname(fd, (struct sockaddr *)&address, &len), 0);
@@ -512,7 +512,7 @@ static int forge(int to, uint32_t seq)
 START_TEST(only_the_kernel_can_send)
 {
 	cleanup_close int opened = netlink_open(NETLINK_ROUTE, &err), plain = open_plain();
-	cleanup_nl struct nl own = {0}, other = {0};
+	cleanup_nl struct nl own = {}, other = {};
 
 	ck_assert_int_eq(forge(plain, 0), 0);
 	OK(nl_init(&own, -1, &err));
@@ -540,8 +540,8 @@ END_TEST
 START_TEST(answer_of_another_sender_is_skipped)
 {
 	const struct sockaddr disconnect = {.sa_family = AF_UNSPEC};
-	cleanup_link_info struct link_info link = {0};
-	cleanup_nl struct nl own = {0};
+	cleanup_link_info struct link_info link = {};
+	cleanup_nl struct nl own = {};
 	int fd;
 
 	OK(nl_init(&own, -1, &err));
@@ -555,8 +555,8 @@ END_TEST
 
 START_TEST(numbers_of_requests_cannot_be_guessed)
 {
-	cleanup_nl struct nl first = {0}, second = {0};
-	cleanup_link_info struct link_info link = {0}, again = {0};
+	cleanup_nl struct nl first = {}, second = {};
+	cleanup_link_info struct link_info link = {}, again = {};
 
 	OK(nl_init(&first, -1, &err));
 	OK(nl_init(&second, -1, &err));

@@ -55,7 +55,7 @@ static void put_vf(uint32_t vf, uint32_t vlan)
 {
 	const uint32_t pair[2] = {vf}, rate[3] = {vf, 10, 100}, on[2] = {vf, 1}, unset[2] = {vf, UINT32_MAX};
 	const struct ifla_vf_mac mac = {.vf = vf, .mac = {vf % 2 ? 2 : 0}};
-	const struct ifla_vf_broadcast broadcast = {{0}};
+	const struct ifla_vf_broadcast broadcast = {{}};
 	const struct ifla_vf_vlan old = {.vf = vf, .vlan = vlan};
 	const struct ifla_vf_vlan_info info = {
 		.vf = vf, .vlan = vlan, .qos = 3, .vlan_proto = htons(ETH_P_8021AD)};
@@ -125,9 +125,9 @@ int __wrap_nl_talk(
 
 static int get(unsigned vf, struct vf_port *ret)
 {
-	struct nl nl = {0};
+	struct nl nl = {};
 
-	*ret = (struct vf_port){0};
+	*ret = (struct vf_port){};
 	return nl_vf_get(&nl, "ens1f0", vf, ret, &kernel.err);
 }
 
@@ -169,7 +169,7 @@ END_TEST
 
 START_TEST(addresses_of_all_are_in_one_text)
 {
-	struct nl nl = {0};
+	struct nl nl = {};
 	char *macs;
 
 	answer(337, 0);
@@ -221,7 +221,7 @@ START_TEST(answer_that_the_kernel_cannot_give_is_said_to_be_cut)
 	assert_cut(400);
 	assert_cut(0);
 	kernel.refuse = EPERM;
-	ck_assert_int_eq(get(0, &(struct vf_port){0}), -1);
+	ck_assert_int_eq(get(0, &(struct vf_port){}), -1);
 	ck_assert_int_eq(kernel.err.sys, EPERM);
 }
 END_TEST
@@ -232,7 +232,7 @@ START_TEST(answer_whose_end_is_missing_is_said_to_be_cut)
 	answer(400, 0);
 	((struct nlmsghdr *)(void *)kernel.bytes)->nlmsg_len = 70000;
 	assert_cut(399);
-	ck_assert_int_eq(get(400, &(struct vf_port){0}), -1);
+	ck_assert_int_eq(get(400, &(struct vf_port){}), -1);
 	ck_assert_int_eq(kernel.err.kind, ERR_NOT_FOUND);
 }
 END_TEST
@@ -252,8 +252,8 @@ START_TEST(function_that_its_driver_leaves_out_is_busy)
 	kernel.unlisted_to = 300;
 	answer(302, 0);
 	kernel.unlisted_to = 0;
-	ck_assert_int_eq(get(300, &(struct vf_port){0}), 0);
-	ck_assert_int_eq(get(_i ? 299 : 1, &(struct vf_port){0}), -1);
+	ck_assert_int_eq(get(300, &(struct vf_port){}), 0);
+	ck_assert_int_eq(get(_i ? 299 : 1, &(struct vf_port){}), -1);
 	ck_assert_int_eq(kernel.err.kind, ERR_BUSY);
 	ck_assert_ptr_null(nl_vf_list_macs(NULL, "ens1f0", &kernel.err));
 }

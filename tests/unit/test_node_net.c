@@ -45,7 +45,7 @@ bool __wrap_node_addresses_drain(int fd UNUSED, node_address_fn *each UNUSED, vo
 START_TEST(each_address_counts_once)
 {
 	struct node_net net = {.reports_fd = -1, .wake_fd = -1, .is_watched = true};
-	struct err err = {0};
+	struct err err = {};
 
 	n_repeated = (size_t)_i;
 	ck_assert_int_eq(node_net_update(&net, NULL, &err), 0);

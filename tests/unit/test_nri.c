@@ -320,7 +320,7 @@ static struct answer take_answer(struct plugin *p)
 	struct ttrpc_reader reader = {.in = BUF_INIT};
 	ttrpc_pb_response_t envelope = TTRPC_PB_RESPONSE_INIT_ZERO;
 	struct answer answer = {.payload = BUF_INIT};
-	struct mux mux = {0};
+	struct mux mux = {};
 	struct mux_piece piece;
 	struct ttrpc_message m;
 	struct err err = ERR_INIT;
@@ -757,7 +757,7 @@ static void put_limit_mount(struct buf *container, const char *source, const cha
 /* The highest limit of the claims' own files, and one list of the devices of two requests. */
 START_TEST(test_container_adjusted)
 {
-	nri_pb_create_container_response_t response = {0};
+	nri_pb_create_container_response_t response = {};
 	cleanup_buf struct buf container = BUF_INIT;
 	struct plugin p = {.told = BUF_INIT};
 	struct answer a;

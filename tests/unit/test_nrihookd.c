@@ -83,7 +83,7 @@ struct rpc_pending *__wrap_rpc_start(uv_loop_t *loop UNUSED, struct rpc_conn *co
 {
 	const struct pod_ref *pod = request; /* the requests about one sandbox begin alike */
 
-	_Static_assert(offsetof(struct pod_attach, sandbox_id) == offsetof(struct pod_ref, sandbox_id) &&
+	static_assert(offsetof(struct pod_attach, sandbox_id) == offsetof(struct pod_ref, sandbox_id) &&
 			offsetof(struct pod_detach, sandbox_id) == offsetof(struct pod_ref, sandbox_id),
 		"they begin alike");
 	t.call = (struct call){.method = method, .done = cb, .ctx = ctx};

@@ -872,7 +872,7 @@ END_TEST
 START_TEST(ids_that_are_none_are_told)
 {
 	char *huge = xcalloc(1, 1 << 20);
-	char longest[PCI_TEXT_SIZE + 2] = {0};
+	char longest[PCI_TEXT_SIZE + 2] = {};
 
 	put_pair();
 	memset(huge, 'x', (1 << 20) - 1);

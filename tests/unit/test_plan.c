@@ -144,7 +144,7 @@ static void cluster_fini(struct cluster *c)
 static const struct plan_case {
 	const char *selectors[4], *created[4], *owners, *conflicting;
 } plan_cases[] = {
-	{{0}, {0}, "-----", ""},
+	{{}, {}, "-----", ""},
 	{{ALL}, {"1"}, "00000", "."},
 	{{A, B}, {"1", "2"}, "00---", ".x"},               /* node 2 is nobody's */
 	{{A, B}, {"2", "1"}, "-11--", "x."},               /* the older wins, whatever the order */
@@ -225,7 +225,7 @@ static bool is_before(const struct cluster *c, size_t a, size_t b)
 
 static void slow_plan(const struct cluster *c, size_t *owner, bool *conflicting)
 {
-	bool done[MAX_CONFIGS] = {0};
+	bool done[MAX_CONFIGS] = {};
 
 	for (size_t i = 0; i < c->n_nodes; i++)
 		owner[i] = PLAN_NONE;

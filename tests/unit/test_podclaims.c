@@ -68,7 +68,7 @@ START_TEST(names)
 	const struct row *row = &rows[_i];
 	json_t *pod = tree_of(row->pod);
 	cleanup_buf struct buf is = BUF_INIT;
-	struct strlist claims = {0};
+	struct strlist claims = {};
 	struct err err = ERR_INIT;
 	int outcome = podclaims_names(pod, &claims, &err);
 

@@ -259,7 +259,7 @@ START_TEST(resolve)
 {
 	struct pool pools[ARRAY_SIZE(resolutions[0].pools)];
 	struct pool_list list = {.pools = {.v = pools}};
-	struct strlist matches = {0};
+	struct strlist matches = {};
 	const struct pool *first;
 	cleanup_buf struct buf names = BUF_INIT;
 	struct device device;
@@ -319,7 +319,7 @@ START_TEST(filter_fields_are_checked)
 {
 	json_t *tree = tree_of(checks[_i].filter);
 	struct err err = ERR_INIT;
-	struct pool_filter filter = {0};
+	struct pool_filter filter = {};
 	int outcome = rec_decode(&rec_pool_filter, tree, REC_STRICT, "", NULL, &filter, &err);
 
 	if (checks[_i].message) {
@@ -360,7 +360,7 @@ START_TEST(pool_fields_are_checked)
 {
 	json_t *tree = tree_of(pool_checks[_i].pool);
 	struct err err = ERR_INIT;
-	struct pool pool = {0};
+	struct pool pool = {};
 	int outcome = rec_decode(&rec_pool, tree, REC_STRICT, "", NULL, &pool, &err);
 
 	if (pool_checks[_i].message)

@@ -108,7 +108,7 @@ static const struct {
 START_TEST(what_the_port_had_is_recorded)
 {
 	const struct link_info *link = records[_i].link;
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	look(records[_i].id, records[_i].reading);
 	ck_assert_int_eq(port_record(NULL, &claim, &vf, link, &state, &err), 0);
@@ -176,7 +176,7 @@ END_TEST
 
 START_TEST(a_claim_without_vlan_leaves_the_port_alone)
 {
-	const struct vf_state state = {0};
+	const struct vf_state state = {};
 
 	look(7, 0);
 	ck_assert_int_eq(port_set(NULL, &without, &vf, &err), 0);
@@ -187,7 +187,7 @@ END_TEST
 
 START_TEST(an_adapter_that_shows_no_vlan_takes_none)
 {
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	look(0, -1);
 	ck_assert_int_eq(port_record(NULL, &claim, &vf, &unmarked, &state, &err), -1);
@@ -229,7 +229,7 @@ static void check_numbers(const uint32_t numbers[static VF_NUMBER_MAX])
 
 START_TEST(each_setting_is_the_claims_and_then_as_before)
 {
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	have(as_made);
 	ck_assert_int_eq(port_record(NULL, &greedy, &vf, &unmarked, &state, &err), 0);
@@ -246,7 +246,7 @@ END_TEST
 
 START_TEST(what_another_program_has_changed_is_left_alone)
 {
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	have(as_made);
 	ck_assert_int_eq(port_record(NULL, &greedy, &vf, &unmarked, &state, &err), 0);
@@ -264,7 +264,7 @@ START_TEST(what_the_adapter_does_not_do_is_named)
 {
 	static const char *const names[VF_NUMBER_MAX] = {
 		"vf.minTxRate", "vf.maxTxRate", "vf.spoofChk", "vf.linkState", "vf.trust"};
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	have(as_made);
 	port.known = ALL & ~(1u << _i);
@@ -289,7 +289,7 @@ END_TEST
 /* Trust and the spoof check protect others; a limit that stays is only reported. */
 START_TEST(only_what_protects_others_must_be_restored)
 {
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	have(as_made);
 	ck_assert_int_eq(port_record(NULL, &greedy, &vf, &unmarked, &state, &err), 0);
@@ -318,7 +318,7 @@ START_TEST(priority_and_protocol_need_a_vlan)
 	struct vf_options proto = {.vlan_proto = {.v = VLAN_8021AD, .set = true}};
 	struct device_config c = {.vf = _i ? &proto : &qos};
 	const struct device_alloc a = {.device = &device, .claim_uid = (char[]){"1f0c"}, .config = &c};
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	look(0, 0);
 	ck_assert_int_eq(port_record(NULL, &a, &vf, &unmarked, &state, &err), -1);
@@ -344,7 +344,7 @@ START_TEST(whatever_a_cni_plugin_changes_is_restored)
 		.claim_uid = (char[]){"1f0c"},
 		.config = _i ? &config : NULL,
 		.by_cni = {true, true}};
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	have(as_made);
 	port.vlan.id = 7;
@@ -353,7 +353,7 @@ START_TEST(whatever_a_cni_plugin_changes_is_restored)
 	have(as_claimed);
 	port.vlan.id = 55;
 	(void)snprintf(port.mac, sizeof(port.mac), CNI_MAC);
-	ck_assert_msg(port_mac_restore(NULL, &a, &vf, &(struct link_info){0}, &state, &err) == 0, "%s", err.message);
+	ck_assert_msg(port_mac_restore(NULL, &a, &vf, &(struct link_info){}, &state, &err) == 0, "%s", err.message);
 	ck_assert_str_eq(port.mac, OWN_MAC);
 	ck_assert_msg(port_restore(NULL, &a, &vf, &state, &err) == 0, "%s", err.message);
 	ck_assert_uint_eq(port.vlan.id, 7);
@@ -367,8 +367,8 @@ END_TEST
 
 START_TEST(an_address_of_an_earlier_boot_is_not_restored)
 {
-	struct link_info none = {0};
-	struct vf_state state = {0};
+	struct link_info none = {};
+	struct vf_state state = {};
 
 	have(as_made);
 	(void)snprintf(port.mac, sizeof(port.mac), OWN_MAC);
@@ -386,7 +386,7 @@ START_TEST(a_port_that_no_cni_plugin_can_change_is_no_failure)
 {
 	const struct device_alloc a = {
 		.device = &device, .claim_uid = (char[]){"1f0c"}, .by_cni = {true, true}};
-	struct vf_state state = {0};
+	struct vf_state state = {};
 
 	look(0, -1);
 	ck_assert_int_eq(port_record(NULL, &a, &vf, &unmarked, &state, &err), 0);

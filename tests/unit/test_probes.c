@@ -130,7 +130,7 @@ START_TEST(test_sharing)
 {
 	const struct hop_listener listener = {
 		shares[_i].listener, shares[_i].since_ms, shares[_i].is_suspect, 3};
-	struct hop_news news = {0};
+	struct hop_news news = {};
 
 	for (size_t i = 0; shares[_i].asked[i]; i++) {
 		const char letter = shares[_i].asked[i];

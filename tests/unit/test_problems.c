@@ -22,7 +22,7 @@ END_TEST
 
 START_TEST(test_gravest_comes_first)
 {
-	struct alloc_row row = {0};
+	struct alloc_row row = {};
 	cleanup_free char *all = NULL;
 
 	(void)problem_set(&row, PROBLEM_NOT_CLEAN, "busy");

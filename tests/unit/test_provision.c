@@ -687,7 +687,7 @@ START_TEST(virtual_function_is_reset)
 	static const char unbind[] = "devices/" PLAIN "/driver/unbind";
 	static const char probe[] = "bus/pci/drivers_probe";
 	const bool has_driver = _i == 1, is_vf = _i < 2;
-	struct rebinds all = {0};
+	struct rebinds all = {};
 	struct err err = ERR_INIT;
 
 	(void)close(open_file(probe, O_WRONLY | O_CREAT));

@@ -41,7 +41,7 @@ static void forget_pools(void)
 	for (size_t i = 0; i < pools.pools.n; i++)
 		rec_fini(&rec_pool, &pools.pools.v[i]);
 	free(pools.pools.v);
-	pools = (struct pool_list){0};
+	pools = (struct pool_list){};
 }
 
 static void teardown(void)
@@ -66,7 +66,7 @@ static void use_pools(const char *const *text, size_t n)
 static void report(const struct manager_type *manager, const char *text)
 {
 	json_t *tree = tree_of(text);
-	struct device_list list = {0};
+	struct device_list list = {};
 	struct err err = ERR_INIT;
 	const json_t *node;
 	size_t i;

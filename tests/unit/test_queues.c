@@ -66,7 +66,7 @@ static void answers(const char *digits)
 	from_hex(digits, bytes);
 	for (struct nlmsghdr *h = (void *)bytes; nlmsg_ok(h, left); h = nlmsg_next(h, &left))
 		datagrams[n++] = (struct datagram){h, h->nlmsg_len};
-	datagrams[n] = (struct datagram){0};
+	datagrams[n] = (struct datagram){};
 	netlink_peer.next = datagrams;
 }
 
@@ -74,7 +74,7 @@ static void set_up(void)
 {
 	struct err err;
 
-	q = (struct queues){0};
+	q = (struct queues){};
 	ck_assert_int_eq(nl_init_generic(&q.nl, -1, &err), 0);
 	netlink_peer_adopt(&q.nl);
 	answers(family);
@@ -95,7 +95,7 @@ END_TEST
 
 START_TEST(kernel_whose_family_lists_no_queues)
 {
-	cleanup_queue_list struct queue_list list = {0};
+	cleanup_queue_list struct queue_list list = {};
 	cleanup_free char *older = xstrdup(family);
 	char *command = strstr(older, "080001000a000000"); /* NETDEV_CMD_QUEUE_GET */
 	struct err err;
@@ -112,7 +112,7 @@ END_TEST
 
 START_TEST(leased_queue_names_the_interface)
 {
-	cleanup_queue_list struct queue_list list = {0};
+	cleanup_queue_list struct queue_list list = {};
 	struct err err;
 
 	answers(listed);
@@ -158,7 +158,7 @@ END_TEST
 
 START_TEST(interface_is_not_there)
 {
-	cleanup_queue_list struct queue_list list = {0};
+	cleanup_queue_list struct queue_list list = {};
 	struct err err;
 
 	answers(gone);

@@ -117,7 +117,7 @@ static void add_planned_node(struct range_plan *ranges, struct plan_report *repo
 	json_auto_t *answer = take_json(xasprintf(
 		"{'node':{'pods':[%s],'pools':[{'name':'lan','isNetwork':true,'isPlanned':true,'verdict':{'result':'good'},'parents':[{'name':'eth0','isUplink':true,'addresses':['10.8.0.%d/24']}]}]}}",
 		pods ? pods : "", number + 2));
-	struct node_plan plan = {0};
+	struct node_plan plan = {};
 	const struct planned_node node = {
 		.name = number ? "b" : "a", .config = config, .plan = &plan};
 	struct err err;
@@ -138,7 +138,7 @@ START_TEST(two_nodes)
 	struct range_plan ranges = {.is_divided = true};
 	cleanup_buf struct buf said = BUF_INIT;
 	cleanup_free char *stopping = NULL;
-	struct plan_report report = {0};
+	struct plan_report report = {};
 	struct node_config config;
 	struct ip_span pod_cidr;
 	struct err err;

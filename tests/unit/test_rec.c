@@ -76,7 +76,7 @@ static int decode(const char *json, enum rec_mode mode, struct outer *ret, struc
 	int r;
 
 	ck_assert_ptr_nonnull(tree);
-	*ret = (struct outer){0};
+	*ret = (struct outer){};
 	r = rec_decode(&rec_outer, tree, mode, "root", NULL, ret, err);
 	json_decref(tree);
 	return r;
@@ -87,12 +87,12 @@ static int decode(const char *json, enum rec_mode mode, struct outer *ret, struc
 static int unpack(const json_t *tree, struct outer *ret, struct err *err)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 
 	mp_encode(tree, &bytes);
 	if (mp_read(&doc, bytes.data, bytes.len, 1 << 20, err) < 0)
 		return 0;
-	*ret = (struct outer){0};
+	*ret = (struct outer){};
 	return rec_unpack(&rec_outer, &doc.root, ret, err) < 0 ? -1 : 1;
 }
 
@@ -223,7 +223,7 @@ START_TEST(test_strict_in_any_case)
 	json_t *tree = json_loads("{\"TEXT\":\"a\",\"Sub\":{\"NAME\":\"b\"},"
 				  "\"object\":{\"k\":1,\"K\":2},\"map\":{\"any\":\"1\"}}",
 		0, NULL);
-	struct outer o = {0};
+	struct outer o = {};
 	struct err err;
 
 	ck_assert_msg(
@@ -238,7 +238,7 @@ END_TEST
 
 START_TEST(test_refusal)
 {
-	struct outer o, zero = {0};
+	struct outer o, zero = {};
 	json_t *tree = json_loads(refusals[_i].json, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
 	struct err err = ERR_INIT;
 
@@ -260,7 +260,7 @@ START_TEST(test_wire_refusal)
 {
 	json_t *tree = json_loads(refusals[_i].json, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
 	const char *want = refusals[_i].message + strlen("root");
-	struct outer o, zero = {0};
+	struct outer o, zero = {};
 	struct err err = ERR_INIT;
 
 	if (refusals[_i].mode == REC_LENIENT) {
@@ -300,7 +300,7 @@ START_TEST(test_packed_bound)
 {
 	cleanup_free char *long_text = xcalloc(1, REC_MAX_PACKED + 1);
 	struct err err = ERR_INIT;
-	struct outer o = {0};
+	struct outer o = {};
 	json_t *tree;
 
 	memset(long_text, 'x', REC_MAX_PACKED);
@@ -442,7 +442,7 @@ START_TEST(test_freeze)
 	/* what is kept has no trees */
 	(void)json_object_del(tree, "tree");
 	(void)json_object_del(tree, "object");
-	o = (struct outer){0};
+	o = (struct outer){};
 	ck_assert_int_eq(rec_decode(&rec_outer, tree, REC_STRICT, "", NULL, &o, &err), 0);
 	frozen = rec_freeze(&rec_outer, &o, NULL, NULL);
 	ck_assert(rec_equal(&rec_outer, &o, frozen));
@@ -535,7 +535,7 @@ START_TEST(test_source)
 {
 	const struct rec_source source = {.name = "file", .line = line_three};
 	json_t *tree = json_loads("{\"sub\":{\"name\":7}}", 0, NULL);
-	struct outer o = {0};
+	struct outer o = {};
 	struct err err;
 
 	ck_assert_int_eq(rec_decode(&rec_outer, tree, REC_STRICT, "", &source, &o, &err), -1);
@@ -558,10 +558,10 @@ START_TEST(test_all_mistakes)
 		"file:7: unmatched: must be a list of texts, not a number: put it in brackets",
 	};
 	const struct rec_desc *desc = api_method_info(API_POOLS)->result;
-	struct strlist mistakes = {0};
+	struct strlist mistakes = {};
 	const struct rec_source source = {"file", line_seven, &mistakes, NULL};
 	json_t *tree = json_loads(text, 0, NULL);
-	struct pools_result pools = {0};
+	struct pools_result pools = {};
 	struct err err;
 
 	ck_assert_int_eq(rec_decode(desc, tree, REC_LENIENT, "", &source, &pools, &err), -1);

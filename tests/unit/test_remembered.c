@@ -19,7 +19,7 @@ static void put(
 	cleanup_free char *text = xasprintf(
 		"{\"entries\": [{\"name\": \"%s\", \"request\": \"lan\", \"transient\": %s, %s}]}",
 		name, transient, value);
-	cleanup_remembered struct remembered present = {0};
+	cleanup_remembered struct remembered present = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_msg(
@@ -49,7 +49,7 @@ static void give_many(struct remembered *m, const char *transient, unsigned n)
 static void expect(const struct remembered *m, const char *name, const char *address)
 {
 	char text[IP_TEXT_SIZE];
-	struct ip ip = {0};
+	struct ip ip = {};
 	const bool is_found = name ? remembered_find_own(m, name, "lan", NULL, &all, &ip)
 				   : remembered_find_oldest(m, NULL, &all, &ip);
 
@@ -58,7 +58,7 @@ static void expect(const struct remembered *m, const char *name, const char *add
 
 START_TEST(transient_commands_push_out_no_service)
 {
-	cleanup_remembered struct remembered m = {0};
+	cleanup_remembered struct remembered m = {};
 
 	give(&m, "web", SERVICE, "10.0.0.1");
 	give_many(&m, TRANSIENT, REMEMBERED_MAX);
@@ -74,7 +74,7 @@ END_TEST
 
 START_TEST(the_list_is_bounded)
 {
-	cleanup_remembered struct remembered m = {0};
+	cleanup_remembered struct remembered m = {};
 
 	give(&m, "web", SERVICE, "10.0.0.1");
 	give(&m, "ping", TRANSIENT, "10.0.0.2");
@@ -89,8 +89,8 @@ END_TEST
 
 START_TEST(the_longest_unused_yields)
 {
-	cleanup_remembered struct remembered m = {0};
-	cleanup_strlist struct strlist running = {0};
+	cleanup_remembered struct remembered m = {};
+	cleanup_strlist struct strlist running = {};
 
 	give(&m, "web", SERVICE, "10.0.0.1");
 	give(&m, "old", SERVICE, "10.0.0.2");
@@ -105,7 +105,7 @@ END_TEST
 
 START_TEST(a_name_has_one_place_and_an_address_one_name)
 {
-	cleanup_remembered struct remembered m = {0};
+	cleanup_remembered struct remembered m = {};
 
 	give(&m, "web", SERVICE, "10.0.0.1");
 	put(&m, "web", SERVICE, "\"address\": \"fd00::1/64\"");
@@ -131,7 +131,7 @@ START_TEST(a_damaged_file_is_refused)
 		"{\"entries\": [{\"name\": \"web\", \"request\": \"lan\", \"address\": \"x\"}]}"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
-		struct remembered m = {0};
+		struct remembered m = {};
 		struct err err = ERR_INIT;
 
 		ck_assert_int_eq(remembered_parse(&m, texts[i], strlen(texts[i]), &err), -1);

@@ -136,7 +136,7 @@ START_TEST(test_steps)
 		[STEP_REPLACE] = 'R', [STEP_DELETE] = 'D'};
 	const struct row_case *c = &cases[_i];
 	struct rollout_limits limits = {.deadline_ms = DEADLINE, .silence_ms = SILENCE};
-	struct world w = {0};
+	struct world w = {};
 	struct err err;
 	char name[24];
 
@@ -162,7 +162,7 @@ START_TEST(test_time)
 {
 	const struct rollout_limits limits = {.max_busy = 1, .deadline_ms = DEADLINE,
 		.silence_ms = SILENCE};
-	struct world w = {0};
+	struct world w = {};
 
 	add_config(&w, 2);
 	add(&w, "n0", 's');
@@ -179,7 +179,7 @@ END_TEST
 /* As after the API server's data was restored from a backup. */
 START_TEST(test_other_spec_of_the_same_generation)
 {
-	struct world w = {0};
+	struct world w = {};
 	uint64_t before;
 
 	add_config(&w, 1);

@@ -177,7 +177,7 @@ static struct alloc_row new_row(void)
 static bool is_blamed(const struct alloc_row *row, struct link_findings *found,
 	const struct scene *scene, struct known_routers *known)
 {
-	cleanup_strlist struct strlist heard = {0};
+	cleanup_strlist struct strlist heard = {};
 
 	if (scene->do_others_hear)
 		strlist_add(&heard, "10.0.0.254");
@@ -193,7 +193,7 @@ static bool is_blamed(const struct alloc_row *row, struct link_findings *found,
 static char inspect(struct alloc_row *row, const char *findings, enum routers_care care,
 	struct silence *silence, struct known_routers *known, const struct scene *scene)
 {
-	struct link_findings found = {0};
+	struct link_findings found = {};
 	struct routers_verdict verdict;
 	char letter;
 
@@ -224,9 +224,9 @@ START_TEST(test_story)
 	const struct story *story = &stories[_i];
 	char verdicts[ARRAY_SIZE(story->steps) + 1] = "";
 	struct alloc_row row = new_row();
-	struct silence silence = {0};
-	struct known_routers known = {0};
-	struct scene scene = {0};
+	struct silence silence = {};
+	struct known_routers known = {};
+	struct scene scene = {};
 
 	for (const char *const *step = story->steps; *step; step++) {
 		if (**step == '{') {
@@ -235,7 +235,7 @@ START_TEST(test_story)
 				&silence, &known, &scene);
 			continue;
 		}
-		silence = (struct silence){0};
+		silence = (struct silence){};
 		if (str_equal(*step, NEW_POD)) {
 			rec_fini(&rec_alloc_row, &row);
 			row = new_row();
@@ -264,7 +264,7 @@ END_TEST
 
 START_TEST(test_one_pool_cannot_fill_the_list)
 {
-	cleanup_known_routers struct known_routers known = {0};
+	cleanup_known_routers struct known_routers known = {};
 	char tenant[] = "tenant", lan[] = "lan", address[] = "10.0.0.1";
 	struct known_router entry = {.pool = tenant, .address = address};
 

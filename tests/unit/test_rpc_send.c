@@ -34,7 +34,7 @@ static char name[] = "eth0", bad[] = BAD;
 static void on_devices(
 	void *ctx UNUSED, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
-	rpc_reply(call, &(const struct empty){0}, NULL);
+	rpc_reply(call, &(const struct empty){}, NULL);
 }
 
 /* Its answer has what is no text. */
@@ -59,7 +59,7 @@ static void on_appeared(void *ctx UNUSED, struct rpc_call *call UNUSED,
 static void on_create(
 	void *ctx UNUSED, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
-	rpc_reply(call, &(const struct empty){0}, &(const int){STDERR_FILENO});
+	rpc_reply(call, &(const struct empty){}, &(const int){STDERR_FILENO});
 }
 
 static const struct rpc_service services[] = {
@@ -142,7 +142,7 @@ static struct device device_of(char *if_name)
 
 static void assert_works(void)
 {
-	const struct device_list none = {0};
+	const struct device_list none = {};
 
 	call(API_MANAGER_DEVICES, &none);
 	ck_assert_msg(t.err.kind == ERR_NONE, "%s", t.err.message);
@@ -259,14 +259,14 @@ START_TEST(only_the_call_fails_whose_descriptors_the_kernel_refuses)
 	call(API_NETNS_SOCKET, &route);
 	ck_assert_int_eq(t.err.kind, ERR_BUSY);
 	ck_assert_ptr_nonnull(strstr(t.err.message, "the kernel passes on no descriptor"));
-	call(API_NETNS_CREATE, &(const struct empty){0}); /* its answer has one */
+	call(API_NETNS_CREATE, &(const struct empty){}); /* its answer has one */
 	ck_assert_int_eq(t.err.kind, ERR_BUSY);
 	assert_works();
 
 	(void)close(waiting);
 	call(API_NETNS_SOCKET, &route);
 	ck_assert_msg(t.err.kind == ERR_NONE, "%s", t.err.message);
-	call(API_NETNS_CREATE, &(const struct empty){0});
+	call(API_NETNS_CREATE, &(const struct empty){});
 	ck_assert_msg(t.err.kind == ERR_NONE, "%s", t.err.message);
 	ck_assert_int_eq(setresuid(before, before, before), 0);
 }

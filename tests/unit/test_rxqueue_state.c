@@ -90,8 +90,8 @@ START_TEST(netkit_is_refused_by_a_kernel_without_leases)
 	struct device_config config = {.queue = &queue};
 	struct device_alloc alloc = {.share_id = (char[]){"a"}, .config = &config};
 	struct manager_device d = {.alloc = &alloc};
-	struct rxqueue r = {0};
-	struct device device = {0};
+	struct rxqueue r = {};
+	struct device device = {};
 	struct err err;
 
 	strmap_set(&alloc.consumed_capacity, RXQUEUE_CAPACITY, "1");

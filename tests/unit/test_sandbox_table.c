@@ -19,7 +19,7 @@ static int open_file(const char *path)
 
 START_TEST(test_kept_until_dropped)
 {
-	struct sandboxes all = {0};
+	struct sandboxes all = {};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null");
 	int kept;
@@ -43,7 +43,7 @@ END_TEST
 
 START_TEST(test_another_namespace_of_one_id)
 {
-	struct sandboxes all = {0};
+	struct sandboxes all = {};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null"), other = open_file("/dev/zero");
 
@@ -58,7 +58,7 @@ END_TEST
 /* What cannot be kept is not taken for kept: its device could never come back. */
 START_TEST(test_no_descriptor_is_left)
 {
-	struct sandboxes all = {0};
+	struct sandboxes all = {};
 	struct err err = ERR_INIT;
 	cleanup_close int fd = open_file("/dev/null");
 	struct rlimit limit;

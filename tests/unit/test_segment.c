@@ -77,7 +77,7 @@ static void check_row(const struct row *row)
 	cleanup_free char *lines = xasprintf("link add p type veth peer name far-p\nlink add q "
 					     "type veth peer name far-q\n%s",
 		row->ip);
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	bool is_shared = !row->is_shared;
 	struct err err = ERR_INIT;
 

@@ -34,7 +34,7 @@ static void offer(size_t n_pools, size_t per_pool)
 static bool publish(bool is_sorted)
 {
 	const bool has_moved = slice_order(t.devices, t.n, is_sorted, t.order);
-	bool is_published[ARRAY_SIZE(t.order)] = {0};
+	bool is_published[ARRAY_SIZE(t.order)] = {};
 
 	for (size_t i = 0; i < t.n; i++) {
 		if (is_published[t.order[i]] ||

@@ -101,7 +101,7 @@ struct node {
 
 static void lay_out(struct node *node)
 {
-	size_t filled[MAX_DEVICES] = {0};
+	size_t filled[MAX_DEVICES] = {};
 
 	slice_layout(node->names, node->n, node->hints, node->n_hints, node->slices);
 	for (size_t i = 0; i < node->n; i++) {
@@ -256,23 +256,23 @@ static const struct {
 	int64_t generation;
 	size_t n_obsolete, n_changed, n_missing;
 } plans[] = {
-	{"nothing there", 2, {{0}}, {0}, 1, 0, 0, 2},
-	{"all is well", 2, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, true}}, {0}, 5, 0, 0, 0},
-	{"one is wrong", 2, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, false}}, {0}, 5, 0, 1,
+	{"nothing there", 2, {{}}, {}, 1, 0, 0, 2},
+	{"all is well", 2, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, true}}, {}, 5, 0, 0, 0},
+	{"one is wrong", 2, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, false}}, {}, 5, 0, 1,
 		0},
-	{"two are wrong", 2, {{"00000-a", 5, 2, false}, {"00001-b", 5, 2, false}}, {0}, 6, 0, 2,
+	{"two are wrong", 2, {{"00000-a", 5, 2, false}, {"00001-b", 5, 2, false}}, {}, 6, 0, 2,
 		0},
-	{"the count is wrong", 2, {{"00000-a", 5, 3, true}, {"00001-b", 5, 3, true}}, {0}, 6, 0,
+	{"the count is wrong", 2, {{"00000-a", 5, 3, true}, {"00001-b", 5, 3, true}}, {}, 6, 0,
 		2, 0},
-	{"one is missing", 2, {{"00000-a", 5, 2, true}}, {0}, 6, 0, 1, 1},
-	{"one is too many", 1, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, true}}, {0}, 5, 1, 1,
+	{"one is missing", 2, {{"00000-a", 5, 2, true}}, {}, 6, 0, 1, 1},
+	{"one is too many", 1, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, true}}, {}, 5, 1, 1,
 		0},
-	{"one is too old", 2, {{"00000-a", 4, 2, true}, {"00001-b", 5, 2, true}}, {0}, 6, 1, 1,
+	{"one is too old", 2, {{"00000-a", 4, 2, true}, {"00001-b", 5, 2, true}}, {}, 6, 1, 1,
 		1},
-	{"the last generation of all", 1, {{"00000-a", INT64_MAX, 1, true}}, {0}, 1, 1, 0, 1},
-	{"the last but one", 1, {{"00000-a", INT64_MAX - 1, 1, true}}, {0}, INT64_MAX - 1, 0, 0,
+	{"the last generation of all", 1, {{"00000-a", INT64_MAX, 1, true}}, {}, 1, 1, 0, 1},
+	{"the last but one", 1, {{"00000-a", INT64_MAX - 1, 1, true}}, {}, INT64_MAX - 1, 0, 0,
 		0},
-	{"negative ones", 1, {{"00000-a", -3, 1, true}}, {0}, 1, 1, 0, 1},
+	{"negative ones", 1, {{"00000-a", -3, 1, true}}, {}, 1, 1, 0, 1},
 	/* interrupted on the way from 5 to 6 */
 	{"none was written", 2, {{"00000-a", 5, 2, true}, {"00001-b", 5, 2, false}}, {5, 6}, 6,
 		0, 2, 0},
@@ -287,7 +287,7 @@ static const struct {
 
 START_TEST(operations)
 {
-	struct slice_record records[4] = {0}, *list[4];
+	struct slice_record records[4] = {}, *list[4];
 	struct slice_plan plan;
 	size_t n = 0;
 

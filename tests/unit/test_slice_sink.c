@@ -30,7 +30,7 @@ static struct slice_sink *sink;
 
 static void annotate(void)
 {
-	struct device_taints taints = {0};
+	struct device_taints taints = {};
 
 	device_taints_set_defaults(&taints);
 	taints.effects[FAULT_PCI_ERROR].v = TAINT_NONE;
@@ -96,7 +96,7 @@ static void teardown(void)
 	tables_fini(&tables);
 	rec_fini(&rec_pool, &pools.pools.v[0]);
 	free(pools.pools.v);
-	pools = (struct pool_list){0};
+	pools = (struct pool_list){};
 }
 
 static int device_state; /* which is in the table, and not in slices */
@@ -183,7 +183,7 @@ static void assert_state(enum slice_sink_state state)
 /* The pool on the server is whole and says what the table says. */
 static void assert_published(void)
 {
-	struct strlist offered = {0}, found = {0};
+	struct strlist offered = {}, found = {};
 	const struct table_row *row;
 	int64_t generation = 0;
 

@@ -50,7 +50,7 @@ static int state_of(const char *text, struct vf_state *ret, struct err *err)
 	cleanup_free struct packed *state = text ? packed_take(tree_of(text)) : NULL;
 	const struct device device = {.name = name, .state = state};
 
-	*ret = (struct vf_state){0};
+	*ret = (struct vf_state){};
 	return manager_state_open(&sriov_ops, &device, ret, err);
 }
 
@@ -59,7 +59,7 @@ static int state_of(const char *text, struct vf_state *ret, struct err *err)
 START_TEST(state_of_one_that_is_seen_comes_back)
 {
 	cleanup_free struct packed *want = NULL;
-	struct vf_state state, back = {0};
+	struct vf_state state, back = {};
 	struct device device;
 	struct err err;
 
@@ -90,7 +90,7 @@ START_TEST(state_of_a_prepared_one_comes_back)
 		"'PortVLAN': {'ID': 100, 'QoS': 3, 'Proto': 34984}, "
 		"'Port': {'MaxTxRate': 100, 'SpoofCheck': 1, 'Trust': 0}, "
 		"'VFMACs': '020000000001', 'PortLink': '1 0 0 2f'}";
-	struct vf_state state, back = {0};
+	struct vf_state state, back = {};
 	struct device device;
 	struct err err;
 
@@ -124,7 +124,7 @@ static int64_t max_mtu_of(const struct device *device)
 START_TEST(prepared_one_keeps_its_largest_mtu)
 {
 	struct pci_vf vf = seen;
-	struct vf_state state, back = {0};
+	struct vf_state state, back = {};
 	struct device device, again;
 	struct err err;
 
@@ -290,7 +290,7 @@ END_TEST
 static json_t *open_attributes(const struct vf_state *state, const struct pci_vf *vf)
 {
 	cleanup_free struct packed *packed = vf_attributes(state, vf, 9000);
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err;
 
 	ck_assert_msg(mp_check(packed_unpack(&doc, packed), &err) == 0, "%s", err.message); /* no name is there twice */
@@ -344,7 +344,7 @@ START_TEST(state_omits_a_name_that_is_not_utf8)
 	struct pci_vf vf = seen;
 	struct vf_state state;
 	struct device device;
-	cleanup_mp_doc struct mp_doc doc = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
 	struct err err;
 
 	(void)snprintf(vf.pf_name, sizeof(vf.pf_name), "eth\xe9");
@@ -548,7 +548,7 @@ END_TEST
 START_TEST(event_of_another_process_is_none)
 {
 	static const char text[] = "add@/x\0ACTION=add\0SUBSYSTEM=pci";
-	struct sockaddr_nl to = {0};
+	struct sockaddr_nl to = {};
 	socklen_t len = sizeof(to);
 	struct err err;
 	cleanup_close int fd = uevent_open(&err);

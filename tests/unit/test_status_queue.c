@@ -64,7 +64,7 @@ static void on_settled(void *ctx UNUSED, const char *claim_uid)
 
 static void set_up(void)
 {
-	struct identity nobody = {0};
+	struct identity nobody = {};
 	struct err err = ERR_INIT;
 
 	ck_assert_ptr_nonnull(mkdtemp(directory));

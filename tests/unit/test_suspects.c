@@ -9,7 +9,7 @@
 /* Returns the number of devices that are named. */
 static size_t take(struct suspects *s, uint64_t now)
 {
-	cleanup_strlist struct strlist named = {0};
+	cleanup_strlist struct strlist named = {};
 
 	(void)suspects_take(s, now, &named);
 	return named.n;
@@ -28,7 +28,7 @@ static size_t change_all(struct suspects *s, uint64_t now)
 
 START_TEST(test_flapping_delays_only_its_devices_and_loses_none)
 {
-	struct suspects s = {0};
+	struct suspects s = {};
 	uint64_t now = START_MS;
 	size_t named = 0;
 
@@ -45,7 +45,7 @@ END_TEST
 
 START_TEST(test_inventories_during_a_loss_do_not_delay_the_repair)
 {
-	struct suspects s = {0};
+	struct suspects s = {};
 
 	for (uint64_t now = START_MS; now < START_MS + 5; now++)
 		ck_assert_uint_eq(change_all(&s, now), MANY);

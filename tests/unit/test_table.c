@@ -296,7 +296,7 @@ static void model_check(const struct model *m)
 
 START_TEST(agrees_with_an_array)
 {
-	struct model model = {0};
+	struct model model = {};
 	unsigned state = 1;
 
 	for (int step = 0; step < 4000; step++) {
@@ -321,7 +321,7 @@ END_TEST
  * meanwhile. */
 START_TEST(walks_within_walks)
 {
-	struct model model = {0};
+	struct model model = {};
 	unsigned pairs = 0;
 
 	for (unsigned i = 0; i < N_MODEL; i++)
@@ -344,7 +344,7 @@ END_TEST
 START_TEST(rows_stay_where_they_are)
 {
 	const struct table_row *rows[N_MODEL];
-	struct model model = {0};
+	struct model model = {};
 
 	for (unsigned i = 0; i < N_MODEL; i++) {
 		const char key[] = {(char)('a' + i), '\0'};
@@ -394,7 +394,7 @@ struct diary {
 
 static void diary_init(struct diary *d)
 {
-	*d = (struct diary){0};
+	*d = (struct diary){};
 	buf_puts(&d->told, "");
 }
 

@@ -31,7 +31,7 @@ static const struct {
 START_TEST(causes_fit_the_facts)
 {
 	const unsigned causes = silence_find_causes(&silences[_i].facts);
-	cleanup_strlist struct strlist names = {0};
+	cleanup_strlist struct strlist names = {};
 	cleanup_free char *text = NULL;
 
 	for (unsigned i = 0; i < N_SILENCE_CAUSES; i++)
@@ -192,7 +192,7 @@ START_TEST(only_an_ip_packet_is_good)
 		.peer = j->to_peer ? &peer : NULL};
 	char results[N_TEST_SUBJECTS + 1] = "";
 	cleanup_free char *last_line = NULL;
-	struct test_rows rows = {0};
+	struct test_rows rows = {};
 	struct node_view view;
 	bool has_reason = !j->reason;
 
@@ -223,7 +223,7 @@ END_TEST
 
 START_TEST(run_without_a_check_is_not_checked)
 {
-	ck_assert_int_eq(test_report_result(&(struct test_rows){0}), CHECK_NOT_MADE);
+	ck_assert_int_eq(test_report_result(&(struct test_rows){}), CHECK_NOT_MADE);
 }
 END_TEST
 

@@ -60,7 +60,7 @@ static const struct field_case spec_cases[] = {
 
 static void assert_unchecked(struct node_plan *plan, const char *expected)
 {
-	cleanup_strlist struct strlist fields = {0};
+	cleanup_strlist struct strlist fields = {};
 	cleanup_free char *text = NULL;
 
 	LIST_FOR_EACH (const struct unchecked_field, each, &plan->unchecked)
@@ -74,8 +74,8 @@ START_TEST(field_of_a_pool)
 {
 	const struct field_case *c = &pool_cases[_i];
 	json_auto_t *before = c->before ? tree_of(c->before) : NULL, *after = tree_of(c->after);
-	cleanup_strlist struct strlist changed = {0};
-	struct node_plan plan = {0};
+	cleanup_strlist struct strlist changed = {};
+	struct node_plan plan = {};
 
 	fields_of_pool_compare(before, after, c->trials, &changed, &plan.unchecked);
 	ck_assert_uint_gt(changed.n, 0);
@@ -87,8 +87,8 @@ START_TEST(field_of_the_spec)
 {
 	const struct field_case *c = &spec_cases[_i];
 	json_auto_t *before = c->before ? tree_of(c->before) : NULL, *after = tree_of(c->after);
-	cleanup_strlist struct strlist planned = {0}, routed = {0};
-	struct node_plan plan = {0};
+	cleanup_strlist struct strlist planned = {}, routed = {};
+	struct node_plan plan = {};
 
 	ck_assert_ptr_nonnull(after);
 	strlist_add(&planned, "macvlan");

@@ -156,8 +156,8 @@ START_TEST(wants_end)
 	struct address_range range = {.subnet = subnet};
 	struct address_pool pool = {.name = name, .ranges = {&range, 1}};
 	const struct address_pool_list pools = {{&pool, 1}};
-	cleanup_strlist struct strlist subnets = {0};
-	struct address_wants wants = {0};
+	cleanup_strlist struct strlist subnets = {};
+	struct address_wants wants = {};
 	const uint64_t begun_ms = now_ms();
 
 	strlist_add(&pool.without_part, "fd00::/64");

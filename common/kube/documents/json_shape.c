@@ -61,7 +61,7 @@ static bool key_matches(struct json_text key, const char *name)
 struct json_text shape_get(struct json_text object, const char *name)
 {
 	struct json_text_walk walk = json_text_walk(object);
-	struct json_text key, value, found = {0};
+	struct json_text key, value, found = {};
 
 	while (json_text_next(&walk, &key, &value))
 		if (key_matches(key, name))
@@ -72,7 +72,7 @@ struct json_text shape_get(struct json_text object, const char *name)
 char *shape_get_text(struct json_text object, const char *name)
 {
 	struct json_text_walk walk = json_text_walk(object);
-	struct json_text key, value, found = {0};
+	struct json_text key, value, found = {};
 
 	while (json_text_next(&walk, &key, &value))
 		if (json_text_is(value, '"') && key_matches(key, name))
@@ -117,7 +117,7 @@ static int check_value(
 	struct json_text value, const struct shape *shape, const char *path, struct err *err)
 {
 	struct json_text_walk walk;
-	struct json_text key = {0}, item;
+	struct json_text key = {}, item;
 
 	if (json_text_is(value, 'n'))
 		return 0;

@@ -8,7 +8,6 @@
  * depth of the stack.
  */
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct json_text {

@@ -253,7 +253,7 @@ static void add_value(struct reading *r, struct json_text value,
 		.offset = (size_t)(value.at - m->json.data),
 		.len = value.len,
 	};
-	struct header header = {0};
+	struct header header = {};
 	struct err err;
 
 	if (json_text_is(value, 'n')) /* null */
@@ -381,7 +381,7 @@ void manifest_fini(struct manifest *m)
 	strlist_fini(&m->mistakes);
 	buf_fini(&m->json);
 	free(m->name);
-	*m = (struct manifest){0};
+	*m = (struct manifest){};
 }
 
 /* --- objects ------------------------------------------------------------------------------ */

@@ -71,7 +71,7 @@ static int name_file(const char *name, const char *refusal, struct err *err)
 /* libyaml's reader, which finds what is no text at all, reports an offset only. */
 static yaml_mark_t mark_of_offset(const struct yaml *y, size_t offset)
 {
-	yaml_mark_t mark = {0};
+	yaml_mark_t mark = {};
 
 	for (size_t i = 0; i < MIN(offset, y->in->len); i++) {
 		mark.column++;
@@ -131,7 +131,7 @@ static int next_event(struct yaml *y, yaml_event_t *ret, struct err *err)
 {
 	if (yaml_parser_parse(&y->parser, ret))
 		return 0;
-	*ret = (yaml_event_t){0};
+	*ret = (yaml_event_t){};
 	return refuse_syntax(y, err);
 }
 
@@ -321,7 +321,7 @@ static int put_node(struct yaml *y, const yaml_event_t *e, unsigned depth, struc
 
 static int put_next_node(struct yaml *y, unsigned depth, struct err *err)
 {
-	cleanup_event yaml_event_t e = {0};
+	cleanup_event yaml_event_t e = {};
 
 	return next_event(y, &e, err) < 0 ? -1 : put_node(y, &e, depth, err);
 }
@@ -331,7 +331,7 @@ static int put_sequence(struct yaml *y, unsigned depth, struct err *err)
 	const char *separator = "[";
 
 	for (;; separator = ",") {
-		cleanup_event yaml_event_t e = {0};
+		cleanup_event yaml_event_t e = {};
 
 		if (next_event(y, &e, err) < 0)
 			return -1;
@@ -411,7 +411,7 @@ static int refuse_replaced(struct yaml *y, struct mapping *m, const yaml_mark_t 
 static int read_merge(
 	struct yaml *y, struct mapping *m, const yaml_mark_t *mark, unsigned depth, struct err *err)
 {
-	cleanup_event yaml_event_t e = {0};
+	cleanup_event yaml_event_t e = {};
 	cleanup_free char *value = NULL, *list = NULL;
 	struct json_text_walk walk;
 	struct json_text key, object;
@@ -486,7 +486,7 @@ static bool is_merge_key(const yaml_event_t *e)
  * reason as its value. */
 static int put_member(struct yaml *y, struct mapping *m, unsigned depth, struct err *err)
 {
-	cleanup_event yaml_event_t e = {0};
+	cleanup_event yaml_event_t e = {};
 	cleanup_free char *key = NULL;
 	bool is_twice;
 
@@ -552,7 +552,7 @@ static int put_node(struct yaml *y, const yaml_event_t *e, unsigned depth, struc
 static int put_documents(struct yaml *y, struct err *err)
 {
 	for (;;) {
-		cleanup_event yaml_event_t e = {0};
+		cleanup_event yaml_event_t e = {};
 
 		if (next_event(y, &e, err) < 0)
 			return -1;

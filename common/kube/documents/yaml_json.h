@@ -4,8 +4,6 @@
 /* YAML documents as JSON text, in which each value stands on the line that it has in the YAML.
  * manifest.h has the rules. */
 
-#include <stdbool.h>
-
 #include "common/base/err.h"
 #include "common/base/util.h"
 

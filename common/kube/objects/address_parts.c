@@ -10,7 +10,7 @@
  * with that subnet's gateway, or null if the pool does not show it. */
 static json_t *divided_subnets(const json_t *pool)
 {
-	cleanup_ip_set struct ip_set unused = {0};
+	cleanup_ip_set struct ip_set unused = {};
 	const json_t *ranges = json_object_get(pool, "ranges");
 	json_t *subnets = json_object();
 

@@ -8,7 +8,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Both arguments are the addressPools of a NodeConfig, and may be NULL. Returns the older pools with

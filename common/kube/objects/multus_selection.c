@@ -34,7 +34,7 @@ void selections_fini(struct selections *s)
 	for (size_t i = 0; i < s->n; i++)
 		selection_fini(&s->v[i]);
 	free(s->v);
-	*s = (struct selections){0};
+	*s = (struct selections){};
 }
 
 /* Takes the strings of item. */
@@ -119,7 +119,7 @@ static int check_short(const struct selection *s, struct err *err)
 static int parse_short_item(const char *item, const char *namespace, struct selections *ret, struct err *err)
 {
 	const char *slash = strchr(item, '/'), *name = slash ? slash + 1 : item, *at = strchr(name, '@');
-	struct selection s = {0};
+	struct selection s = {};
 
 	if (slash && strchr(name, '/'))
 		return err_set(err, ERR_INVALID, "has more than one slash");
@@ -245,7 +245,7 @@ static const struct shape port_members[] = {
 	{"containerPort", SHAPE_INTEGER, NULL},
 	{"protocol", SHAPE_TEXT, NULL},
 	{"hostIP", SHAPE_TEXT, NULL},
-	{0},
+	{},
 };
 static const struct shape port_mapping = {.kind = SHAPE_OBJECT, .inner = port_members};
 static const struct shape bandwidth_members[] = {
@@ -253,7 +253,7 @@ static const struct shape bandwidth_members[] = {
 	{"ingressBurst", SHAPE_INTEGER, NULL},
 	{"egressRate", SHAPE_INTEGER, NULL},
 	{"egressBurst", SHAPE_INTEGER, NULL},
-	{0},
+	{},
 };
 static const struct shape selection_members[] = {
 	{"name", SHAPE_TEXT, NULL},
@@ -268,7 +268,7 @@ static const struct shape selection_members[] = {
 	{"portMappings", SHAPE_LIST, &port_mapping},
 	{"bandwidth", SHAPE_OBJECT, bandwidth_members},
 	{"cni-args", SHAPE_OBJECT, NULL},
-	{0},
+	{},
 };
 
 static void read_texts(struct json_text list, struct strlist *to)
@@ -325,7 +325,7 @@ static void find_other_keys(struct json_text object, struct selection *s)
 
 static int parse_object(struct json_text object, const char *namespace, struct selections *ret, struct err *err)
 {
-	struct selection s = {0};
+	struct selection s = {};
 
 	if (!json_text_is(object, '{'))
 		return err_set(err, ERR_INVALID, "is not an object with the name of a network");

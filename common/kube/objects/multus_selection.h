@@ -7,7 +7,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "common/base/err.h"

@@ -85,7 +85,7 @@ static int parse_range(const char *text, struct ip_span *ret, struct err *err)
  * pod gets. */
 static int set_ends(json_t *range, const char *text, struct err *err)
 {
-	struct ip_span span = {0}, subnet = {0};
+	struct ip_span span = {}, subnet = {};
 	const bool is_cidr =
 		strchr(text, '/') && ip_span_of_subnet(text_at(range, "subnet"), &subnet);
 	char address[IP_TEXT_SIZE];
@@ -121,7 +121,7 @@ static int set_fixed_address(json_t *range, const char *text, struct err *err)
 {
 	cleanup_free char *address = xmemdup0(text, strcspn(text, "/")), *own_subnet = NULL;
 	const char *given = text_at(range, "subnet");
-	struct ip_span subnet = {0}, other;
+	struct ip_span subnet = {}, other;
 	char first[IP_TEXT_SIZE];
 	struct ip ip, gateway;
 
@@ -147,7 +147,7 @@ static int set_fixed_address(json_t *range, const char *text, struct err *err)
 /* Names the network's own field in an error about the long form. */
 static int check_range(const json_t *range, const char *field, struct err *err)
 {
-	struct address_range decoded = {0};
+	struct address_range decoded = {};
 	struct err why;
 
 	if (rec_decode(&rec_address_range, range, REC_LENIENT, "", NULL, &decoded, &why) == 0) {
@@ -218,8 +218,8 @@ static bool leave_out(json_t *ranges, const struct ip_set *addresses)
 
 static int apply_exclude(json_t *ranges, const json_t *exclude, struct err *err)
 {
-	cleanup_ip_set struct ip_set excluded = {0}, subnets = {0};
-	struct ip_span span = {0};
+	cleanup_ip_set struct ip_set excluded = {}, subnets = {};
+	struct ip_span span = {};
 
 	JSON_FOR_EACH (range, ranges)
 		if (ip_span_of_subnet(text_at(range, "subnet"), &span))
@@ -291,7 +291,7 @@ json_t *network_address_pool(const json_t *network)
 json_t *network_divided_pool(const json_t *network)
 {
 	json_auto_t *pool = network_address_pool(network);
-	cleanup_ip_set struct ip_set ranges = {0};
+	cleanup_ip_set struct ip_set ranges = {};
 
 	if (json_object_get(pool, "dhcp") || json_object_get(pool, "ipam") ||
 		json_object_get(network, "addressPool") || !*text_at(network, "name") ||
@@ -304,7 +304,7 @@ json_t *network_divided_pool(const json_t *network)
 
 void network_pool_add_fixed(const json_t *pool, struct ip_set *to)
 {
-	cleanup_ip_set struct ip_set all = {0};
+	cleanup_ip_set struct ip_set all = {};
 
 	(void)address_ranges_of_pool(pool, &all);
 	for (int is_v6 = 0; is_v6 < 2; is_v6++) {
@@ -317,7 +317,7 @@ void network_pool_add_fixed(const json_t *pool, struct ip_set *to)
 
 void network_pool_leave_out_fixed(json_t *pool, const struct ip_set *fixed)
 {
-	cleanup_ip_set struct ip_set own = {0}, ranges = {0}, inside = {0}, of_others = {0};
+	cleanup_ip_set struct ip_set own = {}, ranges = {}, inside = {}, of_others = {};
 	json_auto_t *as_divided = json_copy(pool);
 
 	network_pool_add_fixed(pool, &own);
@@ -369,7 +369,7 @@ struct ip_set address_ranges_of_spec(const json_t *spec)
 {
 	json_auto_t *with_pools = spec_with_address_pools(spec);
 	cleanup_ip_set struct ip_set reserved = address_ranges_reserved(with_pools);
-	struct ip_set all = {0};
+	struct ip_set all = {};
 
 	JSON_FOR_EACH (pool, json_object_get(with_pools, "addressPools"))
 		(void)address_ranges_of_pool(pool, &all);

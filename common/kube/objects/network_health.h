@@ -7,7 +7,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* A condition of a NodeConfig that exists, and is False, while the networks of running pods fail. Its member lists objects with
  * "network", "cause", "pods", "pod", "parent" and "message", the gravest first. */

@@ -9,7 +9,7 @@ int network_selector_init(struct selector *ret, const json_t *network, struct er
 {
 	const json_t *given = json_object_get(network, "nodeSelector");
 
-	*ret = (struct selector){0};
+	*ret = (struct selector){};
 	if (given && !json_is_null(given) && !json_is_object(given))
 		return err_set(
 			err, ERR_INVALID, "must be labels with their values, like {rack: a}");

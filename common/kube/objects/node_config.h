@@ -4,7 +4,6 @@
 /* What statd and operatord both know of a CiliumNetworkDriverNodeConfig in the API server. */
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define OPERATOR_FIELD_MANAGER                                                                 \
 	"netclaim-operatord" /* as which it writes, in metadata.managedFields */

@@ -12,7 +12,6 @@
  */
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define CONDITION_FIELDS     "fields" /* the member of the condition */
 #define REASON_FIELDS_HIDDEN "FieldsHidden"

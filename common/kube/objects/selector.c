@@ -32,7 +32,7 @@ static int compare_numbers(const void *a, const void *b)
 
 void labels_init(struct labels *labels, const json_t *object)
 {
-	*labels = (struct labels){0};
+	*labels = (struct labels){};
 	if (json_object_size(object) == 0)
 		return;
 	labels->v = xcalloc(json_object_size(object), sizeof(*labels->v));
@@ -45,7 +45,7 @@ void labels_init(struct labels *labels, const json_t *object)
 void labels_fini(struct labels *labels)
 {
 	free(labels->v);
-	*labels = (struct labels){0};
+	*labels = (struct labels){};
 }
 
 void labels_merge(const struct labels *first, const struct labels *second, struct labels *ret)
@@ -174,7 +174,7 @@ static int add_all(struct selector *s, const json_t *object, struct err *err)
 
 int selector_init(struct selector *ret, const json_t *object, struct err *err)
 {
-	*ret = (struct selector){0};
+	*ret = (struct selector){};
 	if (add_all(ret, object, err) == 0)
 		return 0;
 	selector_fini(ret);
@@ -186,7 +186,7 @@ void selector_fini(struct selector *selector)
 	for (size_t i = 0; i < selector->n; i++)
 		free(selector->v[i].pairs);
 	free(selector->v);
-	*selector = (struct selector){0};
+	*selector = (struct selector){};
 }
 
 /* --- matching ----------------------------------------------------------------------------- */

@@ -10,7 +10,7 @@
 
 static bool is_rdma_exclusive(void)
 {
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	bool is_exclusive;
 	struct err none;
 
@@ -82,7 +82,7 @@ int device_files_check_number(const struct device_alloc *a, const char *addr,
 int device_files_check_rdma(int sys_fd, const struct device_alloc *a, const char *addr,
 	const char *rdma, struct err *err)
 {
-	cleanup_file_numbers struct file_numbers present = {0};
+	cleanup_file_numbers struct file_numbers present = {};
 
 	if (a->taken_files.n == 0)
 		return 0;

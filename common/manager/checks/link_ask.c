@@ -94,11 +94,11 @@ static int find_near_link(struct nl *host, const struct node_net *net, const cha
 	struct link_info *ret, struct err *err)
 {
 	const struct own_address *best = NULL;
-	struct ip ip = {0};
+	struct ip ip = {};
 
 	(void)ip_parse(address, &ip);
 	LIST_FOR_EACH (const struct own_address, a, &net->own) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 
 		if (ip_compare(a->subnet.first, ip) > 0 || ip_compare(ip, a->subnet.last) > 0 ||
 			(best && best->length >= a->length))
@@ -127,7 +127,7 @@ int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *
 {
 	for (size_t i = 0; i < ask->addresses.n; i++) {
 		const char *address = ask->addresses.v[i];
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		int rc = find_near_link(host, net, address, &link, err);
 
 		if (rc > 0 && uplink)
@@ -191,7 +191,7 @@ static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 	struct link_address a = {.local = ip_prefix_from("fe80::/64"),
 		.flags = IFA_F_NODAD,
 		.scope = RT_SCOPE_LINK};
-	cleanup_address_list struct address_list present = {0};
+	cleanup_address_list struct address_list present = {};
 
 	if (nl_address_list_all(nl, ifindex, &present, err) < 0)
 		return -1;
@@ -250,7 +250,7 @@ static int ask_by_ipvlan(struct nl *nl, struct nl *host, const struct link_info 
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
-	cleanup_link_info struct link_info parent = {0};
+	cleanup_link_info struct link_info parent = {};
 
 	if (has_neighbors(link)) {
 		if (!is_ipv6(address) &&
@@ -266,7 +266,7 @@ static int ask_by_ipvlan(struct nl *nl, struct nl *host, const struct link_info 
 int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
 	const struct device_ask *ask, struct device_ask_result *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	bool is_ipvlan;
 
 	if (!ask->if_name)

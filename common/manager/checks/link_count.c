@@ -13,7 +13,7 @@ static const char *identity_of(const struct link_info *link)
 
 struct link_place *link_place_of(const struct link_ends *ends, const char *name)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 	int id;
 
@@ -73,7 +73,7 @@ int link_at_place(
 int link_addresses_at_place(
 	struct nl *host, const struct link_place *place, struct strlist *to, struct err *err)
 {
-	cleanup_address_list struct address_list list = {0};
+	cleanup_address_list struct address_list list = {};
 	int rc;
 
 	nl_look_into(host, (int)place->netns_id.v);
@@ -85,7 +85,7 @@ int link_addresses_at_place(
 
 void link_count(struct nl *host, const struct link_place *place, struct device_traffic *ret)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct rtnl_link_stats64 stats;
 	struct err err;
 

@@ -60,7 +60,7 @@ static bool needs_arp(const struct link_info *link)
 static void compare_master(const struct comparison *c)
 {
 	const struct vrf_option *vrf = config_interface(c->config)->vrf;
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 	struct err gone;
 
 	if (c->link->master)
@@ -108,7 +108,7 @@ static void compare_link(const struct comparison *c, const struct address_list *
 
 static void add_missing_route(const struct comparison *c, const struct link_route *route)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	cleanup_free char *text = NULL;
 	struct err gone;
 
@@ -173,8 +173,8 @@ static bool is_replaced(const struct comparison *c, const struct link_route *mis
 {
 	const struct route_filter filter = {ip_prefix_family(&missing->destination),
 		.table = RT_TABLE_MAIN, .match = is_default_of_program};
-	cleanup_route_list struct route_list defaults = {0};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_route_list struct route_list defaults = {};
+	cleanup_link_info struct link_info link = {};
 	struct err ignored;
 
 	return config_interface(c->config)->default_route.v == DEFAULT_ROUTE_PREFERRED &&
@@ -189,7 +189,7 @@ static bool is_replaced(const struct comparison *c, const struct link_route *mis
 static int compare_routes(const struct comparison *c, struct err *err)
 {
 	static const uint8_t protocols[] = {RTPROT_KERNEL, LINK_PROTO, 0};
-	cleanup_route_list struct route_list missing = {0};
+	cleanup_route_list struct route_list missing = {};
 
 	if (describe_routes(c, &missing, err) < 0)
 		return -1;
@@ -198,7 +198,7 @@ static int compare_routes(const struct comparison *c, struct err *err)
 			.proto = protocols[i],
 			.match = is_in_list,
 			.ctx = &missing};
-		cleanup_route_list struct route_list present = {0};
+		cleanup_route_list struct route_list present = {};
 		size_t n = 0;
 
 		if (nl_route_find(c->k->pod, &filter, &present, err) < 0 && protocols[i])
@@ -222,7 +222,7 @@ static int compare_source_rule(
 	const struct link_rule wanted = {.family = ip_prefix_family(&a->local),
 		.source = ip_prefix_host(&a->local),
 		.table = SOURCE_TABLES + (uint32_t)c->link->ifindex};
-	cleanup_rule_list struct rule_list present = {0};
+	cleanup_rule_list struct rule_list present = {};
 
 	if (nl_rule_list(c->k->pod, wanted.family, SOURCE_PROTO, &present, err) < 0)
 		return -1;
@@ -236,7 +236,7 @@ static int compare_source_rule(
 
 static int compare_rules(const struct comparison *c, struct err *err)
 {
-	cleanup_rule_list struct rule_list missing = {0};
+	cleanup_rule_list struct rule_list missing = {};
 
 	if (link_rules_list_missing(c->k->pod, c->config, c->k->request->description->if_name,
 		    &missing, err) < 0)
@@ -260,7 +260,7 @@ static int compare_plan(
 		a->guess_pods.v, &a->service_addresses, a->has_nodes.v, a->node_addresses};
 	const struct claimed_link own = {
 		.info = c->link, .config = c->config, .neighbors = *neighbors};
-	struct plan_lacks lacks = {0};
+	struct plan_lacks lacks = {};
 	int rc;
 
 	if (!config_has_routing(c->config) || !link_is_marked(c->link))
@@ -308,8 +308,8 @@ static void compare_neighbors(const struct comparison *c, const struct neighbor_
 
 static int compare_routing(const struct comparison *c, struct err *err)
 {
-	cleanup_neighbor_list struct neighbor_list neighbors = {0};
-	cleanup_rule_list struct rule_list rules = {0};
+	cleanup_neighbor_list struct neighbor_list neighbors = {};
+	cleanup_rule_list struct rule_list rules = {};
 
 	if (nl_neighbor_list(c->k->pod, c->link->ifindex, &neighbors, err) < 0 ||
 		compare_routes(c, err) < 0 ||

@@ -12,7 +12,7 @@
 static int check_readable(const struct device_alloc *a, int dir, struct err *err)
 {
 	const struct device_needs *needs = a->device->needs;
-	cleanup_nl struct nl host = {0};
+	cleanup_nl struct nl host = {};
 	struct rdma_device device;
 	int rc;
 
@@ -40,7 +40,7 @@ static int check_readable(const struct device_alloc *a, int dir, struct err *err
 static int sort_addresses(
 	const struct link_inspection *k, int dir, struct link_findings *to, struct err *err)
 {
-	cleanup_address_list struct address_list all = {0};
+	cleanup_address_list struct address_list all = {};
 
 	if (!to->has_carrier.v)
 		return err_set(err, ERR_BUSY, "the kernel may add GIDs only with a carrier");

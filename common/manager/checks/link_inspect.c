@@ -49,7 +49,7 @@ static int read_inspected_link(
 static char *find_other_subnet(
 	const struct node_net *node, int ifindex, const struct strlist *addresses)
 {
-	struct ip_prefix other = {0};
+	struct ip_prefix other = {};
 
 	LIST_FOR_EACH (const struct own_address, own, &node->own) {
 		const struct ip_prefix subnet = ip_span_first_subnet(own->subnet);
@@ -98,7 +98,7 @@ static bool is_uplink_beside(const void *ctx, const struct link_info *link)
 
 static bool lacks_uplink(struct nl *host, const struct link_info *port)
 {
-	cleanup_link_info struct link_info uplink = {0};
+	cleanup_link_info struct link_info uplink = {};
 	struct err err;
 
 	return port->master && nl_link_find(host, is_uplink_beside, port, &uplink, &err) < 0 &&
@@ -108,8 +108,8 @@ static bool lacks_uplink(struct nl *host, const struct link_info *port)
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
 	const struct device_inspect *r = k->request;
-	cleanup_address_list struct address_list addresses = {0};
-	cleanup_link_info struct link_info link = {0}, port = {0};
+	cleanup_address_list struct address_list addresses = {};
+	cleanup_link_info struct link_info link = {}, port = {};
 
 	if (read_inspected_link(k, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;

@@ -115,7 +115,7 @@ static int read_hop(const struct link_inspection *k, int ifindex,
 static bool is_intercepted(const struct link_inspection *k, const struct link_info *link,
 	const struct link_findings *found)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 	struct err gone;
 
 	return found->has_xdp.v || nl_filter_may_redirect(k->pod, link->ifindex) ||
@@ -127,7 +127,7 @@ static bool is_intercepted(const struct link_inspection *k, const struct link_in
 int link_read_next_hops(const struct link_inspection *k, const struct link_info *link,
 	const struct address_list *addresses, struct link_findings *to, struct err *err)
 {
-	struct hop_list hops = {0};
+	struct hop_list hops = {};
 
 	if (list_hops(k, link, addresses, &hops, err) < 0)
 		return -1;

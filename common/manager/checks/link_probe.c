@@ -17,7 +17,7 @@
  * back the link's mark says that it is unfinished, so that the next attach completes it. */
 int link_announce(struct nl *pod, const struct link_info *link, struct err *err)
 {
-	cleanup_neighbor_list struct neighbor_list neighbors = {0};
+	cleanup_neighbor_list struct neighbor_list neighbors = {};
 	char unfinished[LINK_ALIAS_SIZE + sizeof(LINK_MARK_UNFINISHED)];
 
 	(void)snprintf(unfinished, sizeof(unfinished), "%s" LINK_MARK_UNFINISHED, link->alias);
@@ -62,15 +62,15 @@ static enum link_wait wait_of(const struct device_probe *probe, const struct lin
 int link_probe(struct nl *pod, const struct device_probe *probe,
 	struct device_probe_result *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_link_info struct link_info link = {};
+	cleanup_address_list struct address_list addresses = {};
 
 	if (nl_link_get(pod, probe->if_name, &link, err) < 0 ||
 		nl_address_list_all(pod, link.ifindex, &addresses, err) < 0)
 		return -1;
 	if (probe->ipv6.v && check_unique(&addresses, err) < 0) {
 		/* the next attach then sets it up from the beginning, and the kernel asks again */
-		(void)nl_link_set_up(pod, link.ifindex, false, &(struct err){0});
+		(void)nl_link_set_up(pod, link.ifindex, false, &(struct err){});
 		return -1;
 	}
 	ret->waits_for.v = wait_of(probe, &link, &addresses);

@@ -93,7 +93,7 @@ static int subscribe(int fd, int ifindex, struct err *err)
 int link_watch_start(struct link_watches *watches, uv_loop_t *loop, struct nl *host,
 	const struct device_alloc *a, int fd, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	cleanup_free struct link_watch *w = NULL;
 	cleanup_close int own = fd;
 	struct link_watch *each;

@@ -32,7 +32,7 @@ static char *address_or_null(const struct ip_prefix *ip)
 static bool is_local_pod(
 	struct nl *host, const struct ip_prefix *address, const struct ip_prefix *own)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct link_route route, to_own;
 	struct err ignored;
 
@@ -112,7 +112,7 @@ static int find_way_out(const struct link_inspection *k, const struct link_info 
 	const struct route_question *packet, struct link_route *route, struct way **ret,
 	struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct way *way = *ret = xcalloc(1, sizeof(*way));
 	struct neighbor_entry entry;
 
@@ -142,7 +142,7 @@ static int find_way_in(const struct link_inspection *k, const struct link_info *
 	const struct route_question packet = {sent->source, sent->destination,
 		.incoming = ifindex, .protocol = sent->protocol, .source_port = sent->port,
 		.port = sent->source_port};
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct way *way = *ret = xcalloc(1, sizeof(*way));
 	struct link_route route;
 	struct err why;
@@ -172,7 +172,7 @@ static int find_way_in(const struct link_inspection *k, const struct link_info *
 static struct ip_prefix called_address(const struct device_config *config,
 	const struct address_list *addresses, const struct ip_prefix *peer)
 {
-	struct ip_prefix best = {0};
+	struct ip_prefix best = {};
 	int best_rank = -1;
 
 	LIST_FOR_EACH (const struct link_address, a, addresses) {
@@ -269,7 +269,7 @@ static int find_outbound(const struct link_inspection *k, const struct link_info
 	to->address = address_or_null(&packet.source);
 	to->is_group = flag(route.type == RTN_BROADCAST || route.type == RTN_MULTICAST);
 	if (to->is_group.v) /* a lookup with a source would take the link of that address, whatever the routes say */
-		packet.source = (struct ip_prefix){0};
+		packet.source = (struct ip_prefix){};
 	if (find_way_out(k, link, &packet, &route, &to->out, err) < 0)
 		return -1;
 	if (!packet.source.bits || route.type != RTN_UNICAST)
@@ -290,8 +290,7 @@ static int find_plain_route(const struct link_inspection *k, const struct link_i
 	if (way->link) {
 		to->route_is_own = flag(way->role.v == ROLE_OWN);
 		to->next_hop_is_silent = flag(way->next_hop.v == HOP_SILENT);
-		*ret_source =
-			way->role.v == ROLE_CLUSTER ? route.source : (struct ip_prefix){0};
+		*ret_source = way->role.v == ROLE_CLUSTER ? route.source : (struct ip_prefix){};
 		to->is_local_pod = flag(is_local_pod(k->host, &packet.destination, ret_source));
 	}
 	to->route_link = way->link;
@@ -308,7 +307,7 @@ int link_ways_find(const struct link_inspection *k, const struct link_info *link
 	const struct device_inspect *r = k->request;
 	const struct ip_prefix peer = ip_prefix_from(r->destination);
 	const struct ip_prefix called = called_address(r->allocation->config, addresses, &peer);
-	struct ip_prefix in_cluster = {0};
+	struct ip_prefix in_cluster = {};
 
 	to->is_node = flag(ip_set_has(&k->node->addresses, ip_of(&peer)));
 	if (find_plain_route(k, link, &in_cluster, to, err) < 0)

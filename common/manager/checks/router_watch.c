@@ -121,7 +121,7 @@ static bool is_up_with_mark(const void *mark, const struct link_info *link)
 /* The device's link may be a member of a bond, and the bond then has the canary. */
 static bool lacks_canary(struct nl *pod, const struct device_alloc *a)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	char mark[LINK_MARK_SIZE];
 	struct err err;
 
@@ -144,9 +144,9 @@ static bool lacks_canary(struct nl *pod, const struct device_alloc *a)
 static bool may_have_changed(int fd, const struct device_alloc *a)
 {
 	const struct route_filter of_routers = {AF_INET6, .proto = RTPROT_RA};
-	cleanup_route_list struct route_list advertised = {0};
-	cleanup_rule_list struct rule_list ipv6 = {0};
-	cleanup_nl struct nl pod = {0};
+	cleanup_route_list struct route_list advertised = {};
+	cleanup_rule_list struct rule_list ipv6 = {};
+	cleanup_nl struct nl pod = {};
 	struct err err;
 
 	if (config_interface(a->config)->addressing.v == ADDRESSING_SLAAC ||

@@ -10,7 +10,6 @@
  * its taint must not go while the manager restarts. Only after a boot it may be a port that has just been brought up.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Zeroed: nothing is wrong. */

@@ -15,8 +15,8 @@
 /* The same gates and the same table as at the other end. */
 static int check_packed(const struct buf *bytes, struct err *err)
 {
-	cleanup_mp_doc struct mp_doc doc = {0};
-	struct device again = {0};
+	cleanup_mp_doc struct mp_doc doc = {};
+	struct device again = {};
 
 	if (mp_read(&doc, bytes->data, bytes->len, MAX_BYTES, err) < 0 ||
 		rec_unpack(&rec_device, &doc.root, &again, err) < 0)
@@ -132,7 +132,7 @@ uint64_t device_list_fit(struct device_list *list,
 	for (size_t i = 0; i < found; i++) {
 		struct device device = list->devices.v[i];
 
-		list->devices.v[i] = (struct device){0};
+		list->devices.v[i] = (struct device){};
 		fit_one(&f, &device);
 	}
 	list->devices.n = f.n;
@@ -160,7 +160,7 @@ static void bound_notes(struct strlist *notes)
 
 static void fit_notes(struct strlist *notes)
 {
-	struct strlist fit = {0};
+	struct strlist fit = {};
 
 	for (size_t i = 0; i < notes->n; i++) {
 		char text[DEVICE_LIST_NOTE_SIZE];

@@ -39,7 +39,7 @@ static void take_from(struct suspects *s, struct strlist *from, uint64_t now, ui
 {
 	cleanup_strlist struct strlist names = *from;
 
-	*from = (struct strlist){0};
+	*from = (struct strlist){};
 	for (size_t i = 0; i < names.n; i++) {
 		struct suspect_history *h = LIST_FIND(&s->history, device, names.v[i]);
 		const uint64_t pauses = h ? (now - h->named_ms) / pause_ms : 0;

@@ -94,7 +94,7 @@ static int keep_if_sought(int rc, const struct sought *sought, struct link_info 
 	if (rc == 0 && is_sought(sought, ret))
 		return 0;
 	link_info_fini(ret);
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	return -1;
 }
 
@@ -185,7 +185,7 @@ static bool is_above(const void *ifindex, const struct link_info *link)
  * (__dev_change_net_namespace(), net/core/dev.c). One that the pod has hidden in another namespace is not found. */
 static int delete_uppers(struct nl *pod, int ifindex, struct err *err)
 {
-	cleanup_link_list struct link_list uppers = {0};
+	cleanup_link_list struct link_list uppers = {};
 
 	if (nl_link_find_all(pod, is_above, &ifindex, &uppers, err) < 0)
 		return -1;
@@ -199,7 +199,7 @@ static int delete_uppers(struct nl *pod, int ifindex, struct err *err)
 static int move_out(const struct link_ends *ends, struct link_info *link, const char *name,
 	const struct link_origin *origin, struct err *err)
 {
-	static const struct strlist none = {0};
+	static const struct strlist none = {};
 
 	if (delete_uppers(ends->pod, link->ifindex, err) < 0 ||
 		(link_drop_altnames(ends->pod, link, &origin->altnames, err) < 0 &&
@@ -272,7 +272,7 @@ static int take_out(const struct link_ends *ends, struct link_info *link, const 
 int link_take(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
 	const char *if_name, struct err *err)
 {
-	cleanup_link_info struct link_info inside = {0}, outside = {0};
+	cleanup_link_info struct link_info inside = {}, outside = {};
 	int rc = link_find(ends->pod, mark, origin, if_name, &inside, err);
 
 	if (rc == 0)
@@ -303,7 +303,7 @@ int link_reclaim(struct nl *host, struct link_info *link, const char *mark,
 int link_release(
 	struct nl *host, const char *mark, const struct link_origin *origin, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	char alias[LINK_ALIAS_SIZE];
 	int rc = find_on_host(host, mark, origin, &link, err);
 
@@ -344,11 +344,11 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 static int set_up_patiently(const struct giving *g, const struct link_setup *setup, const struct link_info *link,
 	struct err *err)
 {
-	struct patience patience = {0};
+	struct patience patience = {};
 	int rc = link_setup(setup, link, attach_keeps_down(g->a), err);
 
 	while (rc < 0 && g->origin->parent && patience_waits(&patience, err)) {
-		cleanup_link_info struct link_info now = {0};
+		cleanup_link_info struct link_info now = {};
 
 		if (nl_link_get_by_index(setup->pod, link->ifindex, &now, err) < 0)
 			return -1;
@@ -438,7 +438,7 @@ static bool move_with_number(const struct giving *g, const struct link_info *lin
  * where it has arrived. */
 static int move_in_by_steps(const struct giving *g, const struct link_info *link, struct err *err)
 {
-	cleanup_link_info struct link_info found = {0};
+	cleanup_link_info struct link_info found = {};
 	char name[IFNAMSIZ];
 
 	if (strlist_has(&link->altnames, g->a->if_name))
@@ -460,7 +460,7 @@ static int move_in_by_steps(const struct giving *g, const struct link_info *link
 
 static int move_in(const struct giving *g, const struct link_info *link, struct err *err)
 {
-	cleanup_link_info struct link_info inside = {0};
+	cleanup_link_info struct link_info inside = {};
 	struct err none;
 	const int fd = g->ends->pod_netns_fd;
 	int rc;
@@ -484,7 +484,7 @@ static int move_in(const struct giving *g, const struct link_info *link, struct 
 static void name_taken_altname(struct nl *pod, const struct link_info *link, struct err *err)
 {
 	for (size_t i = 0; i < link->altnames.n; i++) {
-		cleanup_link_info struct link_info other = {0};
+		cleanup_link_info struct link_info other = {};
 		struct err none;
 
 		if (nl_link_get(pod, link->altnames.v[i], &other, &none) == 0) {
@@ -496,7 +496,7 @@ static void name_taken_altname(struct nl *pod, const struct link_info *link, str
 
 static int give_from_host(const struct giving *g, const struct link_info *link, struct err *err)
 {
-	struct link_origin before = {0};
+	struct link_origin before = {};
 	int rc = -1;
 
 	if (set_mark(g->ends->host, link, g->mark, err) == 0 &&
@@ -554,7 +554,7 @@ int link_give(const struct link_ends *ends, const char *mark, const struct link_
 	const struct device_attach *a, struct device_attach_result *ret, struct err *err)
 {
 	const struct giving g = begin_giving(ends, mark, origin, a, ret);
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	int rc = locate(ends, mark, origin, a->if_name, &link, err);
 
 	if (rc > 0) {

@@ -39,7 +39,7 @@ static bool inherits(const struct device_config *config)
 
 bool link_is_bridged(struct nl *pod, const struct link_info *link)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 	struct err gone;
 
 	return link->master && nl_link_get_by_index(pod, (int)link->master, &master, &gone) == 0 &&
@@ -73,7 +73,7 @@ int link_setup_detach_programs(struct nl *host, const struct link_info *link, co
 	struct err *err)
 {
 	const bool is_of_a_bus = !*link->kind; /* one that was made for its claim has none of tc's */
-	cleanup_strlist struct strlist ids = {0};
+	cleanup_strlist struct strlist ids = {};
 	int rc = 0;
 
 	if (!config_interface(config)->disable_ebpf.v)
@@ -127,7 +127,7 @@ struct rec_int link_setup_number(const struct device_config *config, enum link_n
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if (numbers[i].which == which)
 			return *number_of(config_interface(config), i);
-	return (struct rec_int){0};
+	return (struct rec_int){};
 }
 
 static bool has_numbers(const struct interface_options *options)
@@ -311,7 +311,7 @@ static int inherit_addresses(const struct link_setup *s, int ifindex, struct err
 /* The kernel refuses an IPv6 address without giving a reason if the link's MTU is too small for IPv6. */
 static void explain_small_mtu(struct nl *pod, int ifindex, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err gone;
 
 	if (nl_link_get_by_index(pod, ifindex, &link, &gone) == 0 && link.numbers[LINK_MTU] < IPV6_MTU_MIN)
@@ -392,8 +392,8 @@ static bool is_shared_prefix(const struct device_config *config, const struct ad
 /* Call it after the advertised addresses are deleted. */
 static int drop_advertised_prefixes(const struct link_setup *s, int ifindex, struct err *err)
 {
-	cleanup_address_list struct address_list addresses = {0};
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_address_list struct address_list addresses = {};
+	cleanup_route_list struct route_list routes = {};
 
 	if (nl_address_list_all(s->pod, ifindex, &addresses, err) < 0 ||
 		nl_route_find_advertised_prefixes(s->pod, ifindex, &routes, err) < 0)
@@ -407,9 +407,9 @@ static int drop_advertised_prefixes(const struct link_setup *s, int ifindex, str
 /* The kernel keeps what a link has taken from a router until its lifetime ends, also if accept_ra is 0 by then. */
 static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
 {
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 	const struct route_filter filter = {AF_INET6, ifindex, .proto = RTPROT_RA};
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_route_list struct route_list routes = {};
 
 	if (!has_changed(s, CHANGE_ADVERTISED) || !config_refuses_advertisements(s->config))
 		return 0;
@@ -454,7 +454,7 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 /* Gives a child the neighbors by which it reaches its node, and removes earlier ones. */
 static int set_node_neighbors(const struct link_setup *s, int ifindex, bool is_new, struct err *err)
 {
-	cleanup_neighbor_list struct neighbor_list present = {0};
+	cleanup_neighbor_list struct neighbor_list present = {};
 
 	if (!s->of_node)
 		return 0;
@@ -545,7 +545,7 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct route_li
 static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const struct claimed_link own = {
-		.info = link, .config = s->config, .origin = s->origin, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){0}};
+		.info = link, .config = s->config, .origin = s->origin, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){}};
 
 	return s->cluster.node ? link_cluster_keep(s->pod, &s->cluster, &own, s->a, s->answers, err) : 0;
 }
@@ -584,7 +584,7 @@ static int set_up(const struct link_setup *s, const struct link_info *link, stru
 
 int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err)
 {
-	cleanup_route_list struct route_list dropped = {0};
+	cleanup_route_list struct route_list dropped = {};
 
 	if (drop_changed(s, link->ifindex, &dropped, err) < 0)
 		return -1;
@@ -628,7 +628,7 @@ static bool has_address(const struct address_list *present, const struct ip_pref
 static bool has_foreign_master(const struct link_setup *s, const struct link_info *link)
 {
 	const struct vrf_option *vrf = config_interface(s->config)->vrf;
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 	struct err err;
 
 	return link->master && (!vrf || nl_link_get_by_index(s->pod, (int)link->master, &master, &err) < 0 ||
@@ -638,7 +638,7 @@ static bool has_foreign_master(const struct link_setup *s, const struct link_inf
 /* Whether the pod has removed an IPv4 address of the link, or has put it into a bridge. Also true if it cannot be read. */
 static bool is_taken_over(const struct link_setup *s, const struct link_info *link)
 {
-	cleanup_address_list struct address_list present = {0};
+	cleanup_address_list struct address_list present = {};
 	struct ip_prefix inherited;
 	struct err err;
 
@@ -704,7 +704,7 @@ static void list_lost_addresses(const struct link_setup *s, const struct link_in
 {
 	const struct rec_bool *promiscuous = &config_interface(s->config)->promiscuous;
 	const unsigned flags = (unsigned)s->origin->flags.v;
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 	const struct link_as_given given = {.name = s->a->if_name,
 		.mac = given_mac(s),
 		.is_promiscuous = promiscuous->set ? promiscuous->v : (flags & IFF_PROMISC) != 0,
@@ -737,7 +737,7 @@ static void restore_link_local(const struct link_setup *s, const struct link_inf
  * turned IPv6 off. */
 static bool restore_addresses(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
-	cleanup_address_list struct address_list lost = {0};
+	cleanup_address_list struct address_list lost = {};
 	struct lost_addresses *answer;
 	size_t n_added = 0;
 	struct err err;
@@ -768,7 +768,7 @@ static bool restore_addresses(const struct link_setup *s, const struct link_info
 static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
-	cleanup_route_list struct route_list dropped = {0};
+	cleanup_route_list struct route_list dropped = {};
 	const bool is_readdressed = restore_addresses(s, link, first);
 	const bool was_down = renew_canary(s, link, first);
 	struct err err;
@@ -864,8 +864,8 @@ void link_setup_read(struct nl *pod, const struct link_info *link, const struct 
 	const bool is_bridged = link_is_bridged(pod, link), was_down = !link->up;
 	const char *guest_mac = is_bridged ? config_interface(config)->mac : NULL;
 	size_t n_given = 0;
-	cleanup_link_info struct link_info now = {0};
-	cleanup_address_list struct address_list list = {0};
+	cleanup_link_info struct link_info now = {};
+	cleanup_address_list struct address_list list = {};
 	struct err err;
 
 	if (config_interface(config)->mac && nl_link_get_by_index(pod, link->ifindex, &now, &err) == 0)

@@ -74,7 +74,7 @@ static bool takes_frames_of(const void *ctx, const struct link_info *other)
 
 static bool has_heir(struct nl *pod, const struct link_info *link)
 {
-	cleanup_link_info struct link_info other = {0};
+	cleanup_link_info struct link_info other = {};
 	struct err err;
 
 	return nl_link_find(pod, takes_frames_of, link, &other, &err) == 0 ||
@@ -84,7 +84,7 @@ static bool has_heir(struct nl *pod, const struct link_info *link)
 void link_list_lost_addresses(struct nl *pod, const struct link_info *link,
 	const struct link_as_given *given, struct address_list *to)
 {
-	cleanup_address_list struct address_list present = {0}, lost = {0};
+	cleanup_address_list struct address_list present = {}, lost = {};
 	struct err err;
 
 	if (is_reconfigured(link, given) ||

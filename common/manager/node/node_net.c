@@ -58,7 +58,7 @@ struct ip_prefix node_net_router(const struct node_net *net, const struct own_ad
 			(!best || router->rank < best->rank))
 			best = router;
 	}
-	return best ? best->address : (struct ip_prefix){0};
+	return best ? best->address : (struct ip_prefix){};
 }
 
 static struct own_address own_address_of(const struct node_address *from)

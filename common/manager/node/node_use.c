@@ -35,7 +35,7 @@ static bool matches_upper(const void *ctx UNUSED, const struct link_info *link)
 
 int uppers_read(struct nl *host, struct uppers *ret, struct err *err)
 {
-	struct link_list links = {0};
+	struct link_list links = {};
 	const int rc = nl_link_find_all(host, matches_upper, NULL, &links, err);
 
 	*ret = uppers_of(links);
@@ -69,8 +69,8 @@ static bool is_own_address(const struct address_list *own, const struct ip_prefi
 static int table_serves_node(
 	struct nl *host, int ifindex, int family, uint32_t table, struct err *err)
 {
-	cleanup_address_list struct address_list own = {0};
-	cleanup_rule_list struct rule_list rules = {0};
+	cleanup_address_list struct address_list own = {};
+	cleanup_rule_list struct rule_list rules = {};
 
 	if (table == RT_TABLE_MAIN)
 		return 1;

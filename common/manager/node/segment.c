@@ -67,7 +67,7 @@ static int enter_bridge(struct nl *host, const struct link_info *bridge, uint64_
 		*ret_vlan = *tags & TAG_VLAN;
 		*tags >>= TAG_BITS;
 	} else {
-		cleanup_bridge_ports struct bridge_ports any = {0};
+		cleanup_bridge_ports struct bridge_ports any = {};
 
 		if (nl_bridge_ports(host, bridge->ifindex, 0, &any, err) < 0)
 			return -1;
@@ -87,8 +87,8 @@ static int follow(struct path *path, const struct link_info *link, uint64_t tags
 static int follow_ports(struct path *path, const struct link_info *master, uint64_t tags,
 	int depth, struct err *err)
 {
-	cleanup_bridge_ports struct bridge_ports filter = {0};
-	cleanup_link_list struct link_list ports = {0};
+	cleanup_bridge_ports struct bridge_ports filter = {};
+	cleanup_link_list struct link_list ports = {};
 	uint16_t vlan = 0;
 
 	if (nl_link_find_all(path->host, link_is_port_of, master, &ports, err) < 0 ||
@@ -110,7 +110,7 @@ static int follow_ports(struct path *path, const struct link_info *master, uint6
 static int follow(struct path *path, const struct link_info *link, uint64_t tags, int depth,
 	struct err *err)
 {
-	cleanup_link_info struct link_info lower = {0};
+	cleanup_link_info struct link_info lower = {};
 
 	LIST_ADD(path, (struct step){link->ifindex, tags});
 	/* the second: another tag would not fit */
@@ -128,7 +128,7 @@ static int follow(struct path *path, const struct link_info *link, uint64_t tags
 int segment_is_shared(struct nl *host, int ifindex, const char *uplink, uint16_t vlan,
 	bool *ret, struct err *err)
 {
-	cleanup_link_info struct link_info link = {0}, below_device = {0};
+	cleanup_link_info struct link_info link = {}, below_device = {};
 	cleanup_path struct path of_link = {.host = host}, of_device = {.host = host};
 
 	*ret = false;

@@ -32,7 +32,7 @@ bool link_mark_parse(const char *alias, struct link_mark *ret)
 {
 	const char *at = alias + strlen(LINK_MARK_PREFIX);
 
-	*ret = (struct link_mark){0};
+	*ret = (struct link_mark){};
 	if (!str_has_prefix(alias, LINK_MARK_PREFIX))
 		return false;
 	at = parse_word(at, check_uid, ret->claim_uid);
@@ -87,7 +87,7 @@ static bool is_of_claims(const struct link_info *link, const struct strlist *cla
 int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err)
 {
 	for (size_t i = 0; i < list->names.n; i++) {
-		cleanup_link_info struct link_info link = {0};
+		cleanup_link_info struct link_info link = {};
 		const char *name = list->names.v[i];
 
 		if (nl_link_get(pod, name, &link, err) == 0) {
@@ -111,7 +111,7 @@ int link_check_names(struct nl *pod, const struct name_list *list, struct strlis
 
 bool link_name_is_taken(struct nl *pod, const char *name, struct err *err)
 {
-	cleanup_link_info struct link_info other = {0};
+	cleanup_link_info struct link_info other = {};
 	struct err none;
 
 	if (err->sys != EEXIST || nl_link_get(pod, name, &other, &none) < 0)

@@ -15,7 +15,7 @@
 #define LINK_MARK_SIZE   208
 /* The link is up in a pod, but has not all routes that its claim asks for. */
 #define LINK_MARK_UNFINISHED " unfinished"
-_Static_assert(LINK_MARK_SIZE + sizeof(LINK_MARK_UNFINISHED) <= LINK_ALIAS_SIZE, "a mark is an alias");
+static_assert(LINK_MARK_SIZE + sizeof(LINK_MARK_UNFINISHED) <= LINK_ALIAS_SIZE, "a mark is an alias");
 
 void link_mark_format(const struct device_alloc *a, char out[static LINK_MARK_SIZE]);
 

@@ -193,8 +193,8 @@ static void keep_neighbors(struct link_origin *ret, const struct neighbor_list *
 static int read_routing(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
-	cleanup_route_list struct route_list routes = {0};
-	cleanup_neighbor_list struct neighbor_list neighbors = {0};
+	cleanup_route_list struct route_list routes = {};
+	cleanup_neighbor_list struct neighbor_list neighbors = {};
 
 	if (!link->up)
 		return 0;
@@ -208,7 +208,7 @@ static int read_routing(
 
 static int read_master(struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 
 	if (!link->master)
 		return 0;
@@ -221,7 +221,7 @@ static int read_master(struct nl *nl, const struct link_info *link, struct link_
 int link_origin_read(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 
 	*ret = (struct link_origin){
 		.name = xstrdup(link->name),

@@ -31,7 +31,7 @@
 #include "common/netdev/links/tcx.h"
 
 #define TRAVEL_PREFIX "nc" /* and 13 hex digits: a name as long as one can be */
-_Static_assert(IFNAMSIZ == sizeof(TRAVEL_PREFIX) + 13, "13 digits");
+static_assert(IFNAMSIZ == sizeof(TRAVEL_PREFIX) + 13, "13 digits");
 
 /* --- names -------------------------------------------------------------------------------- */
 
@@ -69,7 +69,7 @@ int link_drop_altnames(struct nl *nl, const struct link_info *link, const struct
 
 static bool has_altname(struct nl *nl, int ifindex, const char *altname)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 
 	return nl_link_get(nl, altname, &link, &err) == 0 && link.ifindex == ifindex;
@@ -232,7 +232,7 @@ static int restore_broadcast(struct restoring *r, struct err *err)
 static int restore_ethtool(struct restoring *r, struct err *err)
 {
 	const struct strlist *was = &r->origin->ethtool;
-	cleanup_strlist struct strlist is = {0};
+	cleanup_strlist struct strlist is = {};
 
 	if (was->n == 0 || !link_is_of_this_boot(r->origin))
 		return 0;
@@ -278,7 +278,7 @@ static int restore_addr_gen_mode(struct restoring *r, struct err *err)
 /* Before it is up: a bond takes only links that are down. */
 static int restore_master(struct restoring *r, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 	char name[IFNAMSIZ];
 
 	if (!r->origin->master || r->link->master)
@@ -468,9 +468,9 @@ static void compare(struct strlist *to, const struct link_origin *was, const str
  * know. */
 static void report(const struct restoring *r, const struct link_info *link)
 {
-	cleanup_strlist struct strlist differences = {0};
+	cleanup_strlist struct strlist differences = {};
 	cleanup_free char *differing = NULL, *refused = strlist_join(&r->refused, "; "), *all = NULL;
-	struct link_origin now = {0};
+	struct link_origin now = {};
 	struct err err = ERR_INIT;
 
 	if (link_origin_of(r->host, link, &now, &err) == 0)
@@ -486,7 +486,7 @@ static void report(const struct restoring *r, const struct link_info *link)
 /* The numbers once more, as one may have changed another, and what has come of it all. */
 static int restore_rest(struct restoring *r, struct err *err)
 {
-	cleanup_link_info struct link_info again = {0}, now = {0};
+	cleanup_link_info struct link_info again = {}, now = {};
 
 	if (nl_link_get_by_index(r->host, r->link->ifindex, &again, err) < 0)
 		return -1;

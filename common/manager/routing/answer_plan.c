@@ -126,7 +126,7 @@ static struct link_route route_through_node(const struct answering *k)
 {
 	struct link_route route = k->link->router;
 
-	route.gateway = (struct ip_prefix){0};
+	route.gateway = (struct ip_prefix){};
 	route.on_link = true;
 	LIST_FOR_EACH (const struct link_neighbor, node, &k->link->neighbors)
 		if (node->proto == LINK_PROTO &&

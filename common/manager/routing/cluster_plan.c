@@ -286,7 +286,7 @@ static bool is_usable(const struct planning *k, const struct link_address *a)
 
 static int read_sources(struct planning *k, struct err *err)
 {
-	cleanup_address_list struct address_list own = {0};
+	cleanup_address_list struct address_list own = {};
 
 	if (nl_address_list_all(k->pod->nl, k->own_default->ifindex, &own, err) < 0)
 		return -1;
@@ -394,7 +394,7 @@ static void keep_source(const struct planning *k, const struct ip_prefix *source
 		want_rule(k, in_main, source, &any);
 	if (!k->uses_source && k->link->answers)
 		strlist_add_once(&k->link->answers->addresses, ip_address_text(source).s);
-	want_rule(k, (struct link_rule){0}, source, k->uses_source ? source : &any);
+	want_rule(k, (struct link_rule){}, source, k->uses_source ? source : &any);
 }
 
 static bool is_in_cluster(const struct link_cluster *c, const struct ip_prefix *address)
@@ -585,7 +585,7 @@ static struct ip_set covered_services(const struct planning *k)
 {
 	cleanup_ip_set struct ip_set services = ip_set_parse(k->cluster->service_addresses);
 	cleanup_ip_set struct ip_set nodes = ip_set_parse(&k->cluster->node_addresses);
-	cleanup_ip_set struct ip_set wanted = {0}, covered = {0};
+	cleanup_ip_set struct ip_set wanted = {}, covered = {};
 
 	if (avoids_nodes(k->cluster, k->config))
 		ip_set_add(&services, &nodes);

@@ -18,7 +18,7 @@ static struct ip_prefix source_of(
 {
 	const struct ip_prefix *hop =
 		route->gateway.bits ? &route->gateway : &route->destination;
-	struct ip_prefix only = {0};
+	struct ip_prefix only = {};
 	size_t n = 0;
 
 	if (route->source.bits && route->proto != RTPROT_KERNEL)
@@ -28,7 +28,7 @@ static struct ip_prefix source_of(
 			continue;
 		if (hop->bits == 32 && ip_prefix_has(&a->local, hop))
 			return a->local;
-		only = n++ == 0 ? a->local : (struct ip_prefix){0};
+		only = n++ == 0 ? a->local : (struct ip_prefix){};
 	}
 	return only;
 }
@@ -55,7 +55,7 @@ static void add_link(
 
 static void add_eth0(const struct cluster_plan *plan, struct choice_list *to)
 {
-	const struct ip_prefix none = {0},
+	const struct ip_prefix none = {},
 			       source = plan->has_one_address ? plan->pod_address : none;
 
 	LIST_FOR_EACH (const struct link_route, route, &plan->routes)
@@ -72,10 +72,10 @@ static void add_eth0(const struct cluster_plan *plan, struct choice_list *to)
 static struct ip_set peers_of(
 	const struct choice_list *choices, const struct ip_prefix *address)
 {
-	struct ip_set peers = {0};
+	struct ip_set peers = {};
 
 	for (unsigned length = 0; length <= address->bits; length++) {
-		cleanup_ip_set struct ip_set own = {0}, other = {0};
+		cleanup_ip_set struct ip_set own = {}, other = {};
 
 		LIST_FOR_EACH (const struct choice, c, choices)
 			if (c->to.length == length)
@@ -102,7 +102,7 @@ static void add_address(const struct choice_list *choices, const struct ip_prefi
 void direct_peers_add(const struct pod_routing *pod, const struct claimed_link *links,
 	size_t n_links, const struct cluster_plan *plan, struct udp_answers *to)
 {
-	struct choice_list choices = {0};
+	struct choice_list choices = {};
 	bool is_needed = false;
 
 	ARRAY_FOR_EACH (const struct claimed_link, link, links, n_links) {

@@ -47,7 +47,7 @@ static int compare_names(const void *a, const void *b)
 
 static int read_eth0_group(struct nl *pod, struct cluster_plan *plan, struct err *err)
 {
-	cleanup_link_info struct link_info eth0 = {0};
+	cleanup_link_info struct link_info eth0 = {};
 
 	if (plan->eth0 && nl_link_get_by_index(pod, plan->eth0, &eth0, err) < 0)
 		return -1;
@@ -76,7 +76,7 @@ static bool has_eth0_group(const void *ctx UNUSED, const struct link_info *link)
 
 static int remove_eth0_group(struct nl *pod, struct err *err)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 
 	if (nl_link_find_all(pod, has_eth0_group, NULL, &links, err) < 0)
 		return -1;
@@ -366,8 +366,8 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 	struct pod_links *links, struct plan_lacks *lacks, struct err *err)
 {
-	cleanup_route_list struct route_list present = {0};
-	struct cluster_plan plan = {0};
+	cleanup_route_list struct route_list present = {};
+	struct cluster_plan plan = {};
 	int rc = 0;
 
 	if (read_family(c, pod, links, &present, err) < 0 ||
@@ -402,9 +402,9 @@ static int keep_once(struct nl *nl, const struct link_cluster *c,
 	const struct claimed_link *own, const struct device_attach *a, struct plan_lacks *lacks,
 	struct err *err)
 {
-	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
+	cleanup_rule_list struct rule_list ipv4 = {}, ipv6 = {};
 	struct pod_routing pod = {.nl = nl};
-	struct pod_links links = {0};
+	struct pod_links links = {};
 	int rc = 0;
 
 	if (nl_rule_find(nl, AF_INET, is_netclaims, &ipv4, err) < 0 ||
@@ -437,7 +437,7 @@ int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a,
 	struct udp_answers **answers, struct err *err)
 {
-	struct udp_answers found = {0};
+	struct udp_answers found = {};
 	struct link_info info = *link->info;
 	struct claimed_link own = *link;
 	int rc = 1;
@@ -469,9 +469,9 @@ int link_cluster_compare(struct nl *pod, const struct link_cluster *c,
 
 int link_cluster_clean(struct nl *pod, struct err *err)
 {
-	cleanup_rule_list struct rule_list ipv4 = {0}, ipv6 = {0};
-	cleanup_route_list struct route_list routes = {0};
-	cleanup_link_list struct link_list claimed = {0};
+	cleanup_rule_list struct rule_list ipv4 = {}, ipv6 = {};
+	cleanup_route_list struct route_list routes = {};
+	cleanup_link_list struct link_list claimed = {};
 
 	if (nl_rule_find(pod, AF_INET, rule_is_planned, &ipv4, err) < 0 ||
 		nl_rule_find(pod, AF_INET6, rule_is_planned, &ipv6, err) < 0)
@@ -486,7 +486,7 @@ int link_cluster_clean(struct nl *pod, struct err *err)
 		if (pod_routes_read_planned(
 			    &(struct pod_routing){.nl = pod, .v6 = v6}, true, &routes, err) < 0)
 			return -1;
-	if (delete_other_routes(pod, &routes, &(struct route_list){0}, true, err) < 0 ||
+	if (delete_other_routes(pod, &routes, &(struct route_list){}, true, err) < 0 ||
 		remove_eth0_group(pod, err) < 0)
 		return -1;
 	return delete_rules(pod, &ipv4, err) < 0 ? -1 : delete_rules(pod, &ipv6, err);

@@ -37,7 +37,7 @@ static struct ip_prefix default_gateway(
 			(route->proto == RTPROT_RA) == is_advertised &&
 			(!best || comes_before(route, best)))
 			best = route;
-	return best ? best->gateway : (struct ip_prefix){0};
+	return best ? best->gateway : (struct ip_prefix){};
 }
 
 static struct ip_prefix router_of_node(
@@ -53,7 +53,7 @@ static struct ip_prefix router_of_node(
 				ip_prefix_has(&of_pod->local, &router)))
 			return router;
 	}
-	return (struct ip_prefix){0};
+	return (struct ip_prefix){};
 }
 
 static struct ip_prefix find_router(const struct node_net *node, const struct pod_routing *pod,
@@ -63,7 +63,7 @@ static struct ip_prefix find_router(const struct node_net *node, const struct po
 	bool has_address = false;
 
 	if (!config_has_addresses(link->config) || config_refuses_routes(link->config))
-		return (struct ip_prefix){0};
+		return (struct ip_prefix){};
 	if (!router.bits)
 		router = ip_prefix_from(config_router(link->config, pod->v6));
 	if (!router.bits)
@@ -73,10 +73,10 @@ static struct ip_prefix find_router(const struct node_net *node, const struct po
 			router = router_of_node(node, a);
 	LIST_FOR_EACH (const struct link_address, a, &link->addresses) {
 		if (ip_address_equal(&a->local, &router)) /* the pod is the router */
-			return (struct ip_prefix){0};
+			return (struct ip_prefix){};
 		has_address |= takes_requests(pod, a);
 	}
-	return has_address ? router : (struct ip_prefix){0};
+	return has_address ? router : (struct ip_prefix){};
 }
 
 struct ip_prefix link_router_advertised(

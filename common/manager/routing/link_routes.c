@@ -198,7 +198,7 @@ static int inherit_route(const struct routing *r, struct link_route *route, stru
 	if (route->table == RT_TABLE_MAIN)
 		route->table = r->table;
 	if (!has_address(r->origin, &route->source))
-		route->source = (struct ip_prefix){0}; /* it is another link's on the host */
+		route->source = (struct ip_prefix){}; /* it is another link's on the host */
 	if (add_route(r, route, true, err) < 0)
 		return err_wrap(err, "interface.addressing: route of the host to %s",
 			ip_prefix_text(&route->destination).s);
@@ -315,7 +315,7 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 			      !config_refuses_routes(c);
 	const bool are_learnt = c->learnt && c->learnt->routes.v;
 	struct link_route route;
-	struct err later = {0};
+	struct err later = {};
 	int rc = 0;
 
 	for (size_t i = 0; inherits && r->origin && i < r->origin->routes.n; i++) {
@@ -412,7 +412,7 @@ static int fill_own_table(
 /* Removes the rules for this table, and for empty ones: the routes of a link have left with it. */
 static int remove_source_rules(struct nl *pod, int family, uint32_t table, struct err *err)
 {
-	cleanup_rule_list struct rule_list rules = {0};
+	cleanup_rule_list struct rule_list rules = {};
 
 	if (nl_rule_list(pod, family, SOURCE_PROTO, &rules, err) < 0)
 		return -1;
@@ -517,7 +517,7 @@ int link_routes_add_own_table(struct nl *pod, int ifindex, const struct device_c
 	const struct link_origin *origin, const struct route_list *dropped, struct err *err)
 {
 	const struct routing r = {pod, ifindex, config, origin, .dropped = dropped};
-	cleanup_address_list struct address_list addresses = {0};
+	cleanup_address_list struct address_list addresses = {};
 
 	if (!config_routes_by_source(config))
 		return 0;
@@ -549,7 +549,7 @@ void link_routes_describe(int ifindex, const struct device_config *config,
 	const struct link_origin *origin, const struct address_list *addresses,
 	struct route_list *to)
 {
-	const struct route_list none = {0};
+	const struct route_list none = {};
 	const struct routing r = {NULL, ifindex, config, origin, RT_TABLE_MAIN,
 		.dropped = &none, .described = to};
 	struct err never;

@@ -38,7 +38,7 @@ bool link_has_lost_its_table(struct nl *pod, int ifindex)
 	struct err err;
 
 	for (int v6 = 0; v6 <= 1; v6++) {
-		cleanup_rule_list struct rule_list rules = {0};
+		cleanup_rule_list struct rule_list rules = {};
 
 		if (nl_rule_find(pod, v6 ? AF_INET6 : AF_INET, rule_has_table_of_link, &rules, &err) < 0)
 			return false;
@@ -91,7 +91,7 @@ int link_rules_list_missing(struct nl *pod, const struct device_config *config, 
 	struct err *err)
 {
 	LIST_FOR_EACH (const struct rule_option, option, &config->rules) {
-		cleanup_rule_list struct rule_list there = {0};
+		cleanup_rule_list struct rule_list there = {};
 		struct link_rule want;
 
 		rule_of(option, if_name, &want);
@@ -105,7 +105,7 @@ int link_rules_list_missing(struct nl *pod, const struct device_config *config, 
 
 int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err)
 {
-	cleanup_rule_list struct rule_list there = {0};
+	cleanup_rule_list struct rule_list there = {};
 
 	if (nl_rule_list(pod, want->family, 0, &there, err) < 0)
 		return -1;
@@ -132,7 +132,7 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
  * has more. Such a rule of another link is added again, and is then out of the way. */
 static int remove_first(struct nl *pod, const struct link_rule *want, struct err *err)
 {
-	cleanup_rule_list struct rule_list before = {0}, after = {0};
+	cleanup_rule_list struct rule_list before = {}, after = {};
 	const struct link_rule *found;
 
 	if (nl_rule_list(pod, want->family, LINK_PROTO, &before, err) < 0)

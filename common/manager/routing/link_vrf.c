@@ -28,7 +28,7 @@ static bool has_table(const void *ctx, const struct link_info *link)
 /* Returns 1 if no VRF has it, and no route is in it. */
 static int is_free(struct nl *pod, uint32_t table, struct err *err)
 {
-	cleanup_link_info struct link_info other = {0};
+	cleanup_link_info struct link_info other = {};
 	bool is_empty;
 
 	if (nl_route_table_is_empty(pod, table, &is_empty, err) < 0)
@@ -66,7 +66,7 @@ static int open_vrf(struct nl *pod, const struct vrf_option *vrf, struct link_in
 
 int link_vrf_join(struct nl *pod, const struct link_info *link, const struct vrf_option *vrf, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 
 	if (open_vrf(pod, vrf, &master, err) < 0)
 		return -1;
@@ -77,7 +77,7 @@ int link_vrf_join(struct nl *pod, const struct link_info *link, const struct vrf
 
 int link_vrf_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *ret, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0};
+	cleanup_link_info struct link_info master = {};
 
 	if (nl_link_get(pod, vrf->name, &master, err) < 0 || check_is_vrf(&master, vrf, err) < 0)
 		return -1;
@@ -87,7 +87,7 @@ int link_vrf_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *ret, 
 
 int link_vrf_drop(struct nl *pod, const struct vrf_option *vrf, struct err *err)
 {
-	cleanup_link_info struct link_info master = {0}, port = {0};
+	cleanup_link_info struct link_info master = {}, port = {};
 
 	if (nl_link_get(pod, vrf->name, &master, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;

@@ -8,7 +8,7 @@
 /* Administrators give a node such a link, often with a /32, to reach the children. */
 static bool is_sibling(struct nl *host, int ifindex)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err err;
 
 	return nl_link_get_by_index(host, ifindex, &link, &err) == 0 &&

@@ -135,7 +135,7 @@ static int read_main_table(struct pod_routing *pod, struct err *err)
 {
 	struct route_filter filter = {family_of(pod), .table = RT_TABLE_MAIN,
 		.match = is_unclaimed_default, .ctx = pod};
-	cleanup_route_list struct route_list defaults = {0};
+	cleanup_route_list struct route_list defaults = {};
 
 	if (nl_route_find(pod->nl, &filter, &defaults, err) < 0)
 		return -1;

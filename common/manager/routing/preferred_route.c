@@ -109,7 +109,7 @@ static int read_copies(struct nl *pod, int family, struct route_list *to, struct
 static enum role role_of_foreign(
 	struct nl *pod, const struct link_route *route, const struct route_list *copies)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err gone;
 
 	if (copies->n > 0 && route->proto != RTPROT_RA) {
@@ -161,7 +161,7 @@ static int read_defaults(
 	struct nl *pod, int family, uint32_t table, struct defaults *d, struct err *err)
 {
 	const struct route_filter filter = {family, .table = table, .match = is_default_route};
-	cleanup_route_list struct route_list routes = {0}, copies = {0};
+	cleanup_route_list struct route_list routes = {}, copies = {};
 
 	defaults_fini(d);
 	if (nl_route_find(pod, &filter, &routes, err) < 0 ||
@@ -230,7 +230,7 @@ static int add_in_front(
 	struct nl *pod, const struct link_route *route, uint32_t former_metric, struct err *err)
 {
 	const bool v6 = ip_prefix_is_v6(&route->destination);
-	cleanup_defaults struct defaults d = {0};
+	cleanup_defaults struct defaults d = {};
 	struct link_route first = *route;
 
 	if (read_defaults(pod, ip_prefix_family(&route->destination), route->table, &d, err) <
@@ -319,7 +319,7 @@ static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err
 
 static int take_ordinary_place(struct nl *pod, int family, uint32_t table, struct err *err)
 {
-	cleanup_defaults struct defaults d = {0};
+	cleanup_defaults struct defaults d = {};
 
 	if (read_defaults(pod, family, table, &d, err) < 0)
 		return -1;
@@ -331,7 +331,7 @@ static int take_ordinary_place(struct nl *pod, int family, uint32_t table, struc
 
 int preferred_route_complete(struct nl *pod, int family, struct err *err)
 {
-	cleanup_route_list struct route_list copies = {0}, of_eth0 = {0};
+	cleanup_route_list struct route_list copies = {}, of_eth0 = {};
 	struct route_filter filter = {
 		family, .table = RT_TABLE_MAIN, .match = is_default_route};
 
@@ -350,7 +350,7 @@ int preferred_route_complete(struct nl *pod, int family, struct err *err)
 
 int preferred_route_restore(struct nl *pod, int family, struct err *err)
 {
-	cleanup_defaults struct defaults d = {0};
+	cleanup_defaults struct defaults d = {};
 
 	if (read_defaults(pod, family, RT_TABLE_MAIN, &d, err) < 0)
 		return -1;
@@ -373,7 +373,7 @@ int preferred_route_restore(struct nl *pod, int family, struct err *err)
 static bool is_of_link_among(
 	struct nl *pod, const struct link_route *route, const struct strlist *names)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err ignored;
 
 	return nl_link_get_by_index(pod, route->ifindex, &link, &ignored) == 0 &&
@@ -388,7 +388,7 @@ static int displace(struct nl *pod, const struct link_route *wanted,
 		.table = wanted->table,
 		.proto = LINK_PROTO,
 		.match = is_default_route};
-	cleanup_route_list struct route_list routes = {0};
+	cleanup_route_list struct route_list routes = {};
 
 	if (nl_route_find(pod, &filter, &routes, err) < 0)
 		return -1;
@@ -419,7 +419,7 @@ static uint32_t lowest_metric(const struct route_list *routes, const struct link
 int preferred_route_add(struct nl *pod, const struct link_route *route,
 	const struct strlist *outranked, const struct route_list *dropped, struct err *err)
 {
-	cleanup_route_list struct route_list displaced = {0};
+	cleanup_route_list struct route_list displaced = {};
 	int rc = outranked->n > 0 ? displace(pod, route, outranked, &displaced, err) : 0;
 	const uint32_t former_metric =
 		MIN(lowest_metric(dropped, route), lowest_metric(&displaced, route));

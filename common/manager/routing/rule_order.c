@@ -32,7 +32,7 @@ static void add_group(const struct rule_list *from, uint8_t proto, struct rule_l
 
 void rules_arrange(struct rule_list *planned, const struct rule_list *present)
 {
-	struct rule_list all = {0};
+	struct rule_list all = {};
 	uint32_t lowest = PRIORITY_OWN;
 
 	LIST_FOR_EACH (const struct link_rule, rule, present)

@@ -73,7 +73,7 @@ static void ask(struct nl *generic, struct nl_msg *msg, const struct link_info *
 
 struct devlink_view devlink_read(struct nl *generic, const struct link_info *link)
 {
-	struct devlink_view view = {0};
+	struct devlink_view view = {};
 	struct search s = {.ifindex = (uint32_t)link->ifindex};
 	struct nl_family family;
 	struct err none;

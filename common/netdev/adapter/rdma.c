@@ -76,7 +76,7 @@ typedef bool matches_fn(struct nl *nl, const struct rdma_device *device, const v
 static int find(struct nl *nl, matches_fn *matches, const void *sought, struct rdma_device *ret,
 	struct err *err)
 {
-	cleanup_devices struct devices all = {0};
+	cleanup_devices struct devices all = {};
 	struct nl_msg *msg = request(RDMA_NLDEV_CMD_GET, NLM_F_DUMP);
 
 	if (nl_collect(nl, msg, add_device, &all, &all.n, sizeof(all.n), err) < 0)
@@ -205,7 +205,7 @@ int rdma_await_gid(int sys_fd, const char *path, const struct strlist *addresses
 {
 	struct err missing;
 	cleanup_close int dir = sysfs_open_dir(sys_fd, path, &missing);
-	struct patience patience = {0};
+	struct patience patience = {};
 
 	if (dir < 0 || addresses->n == 0)
 		return -1;

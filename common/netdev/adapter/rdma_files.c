@@ -54,7 +54,7 @@ static int lacks_file(const char *rdma, const char *file, const char *module, st
 int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
 	struct rdma_files *ret, struct err *err)
 {
-	*ret = (struct rdma_files){0};
+	*ret = (struct rdma_files){};
 	if (!find_entry(sys_fd, device, rdma, "infiniband_verbs", "uverbs", &ret->uverbs))
 		return lacks_file(rdma, "uverbsN", "ib_uverbs", err);
 	if (!sysfs_has(sys_fd, "devices/virtual/misc/rdma_cm"))

@@ -37,8 +37,8 @@ static const struct setting {
 	{"wol", ETHTOOL_GWOL, ETHTOOL_SWOL},
 	{"msglvl", ETHTOOL_GMSGLVL, ETHTOOL_SMSGLVL},
 };
-_Static_assert(ARRAY_SIZE(settings) + 2 <= ETHTOOL_SETTINGS, "a record has room for all and RSS");
-_Static_assert(sizeof(struct ethtool_coalesce) <= WORDS * sizeof(uint32_t), "there is room");
+static_assert(ARRAY_SIZE(settings) + 2 <= ETHTOOL_SETTINGS, "a record has room for all and RSS");
+static_assert(sizeof(struct ethtool_coalesce) <= WORDS * sizeof(uint32_t), "there is room");
 
 int ethtool_call(struct nl *nl, const char *name, void *request)
 {
@@ -65,7 +65,7 @@ static void make_request_of_features(uint32_t words[static WORDS])
 
 static void add_text(struct strlist *to, const char *name, const uint32_t words[static WORDS])
 {
-	cleanup_buf struct buf text = {0};
+	cleanup_buf struct buf text = {};
 	size_t n = WORDS;
 
 	while (n > 1 && words[n - 1] == 0)
@@ -163,7 +163,7 @@ static bool has_other_rss(const struct strlist *was, const struct strlist *is)
 static int restore_rss(
 	struct nl *nl, const char *name, const struct strlist *was, struct err *err)
 {
-	cleanup_strlist struct strlist is = {0};
+	cleanup_strlist struct strlist is = {};
 
 	if (ethtool_rss_read(nl, name, &is, err) < 0)
 		return -1;

@@ -7,7 +7,7 @@
 
 #include "common/netdev/ethtool/ethtool.h"
 
-_Static_assert(ETHTOOL_TEXT_MAX == ETHTOOL_FWVERS_LEN && ETHTOOL_TEXT_MAX == sizeof(((struct ethtool_drvinfo *)0)->version),
+static_assert(ETHTOOL_TEXT_MAX == ETHTOOL_FWVERS_LEN && ETHTOOL_TEXT_MAX == sizeof(((struct ethtool_drvinfo *)0)->version),
 	"a text of the kernel fits");
 
 /* Some drivers write "N/A" instead of nothing. */
@@ -24,7 +24,7 @@ void ethtool_driver_read(struct nl *nl, const char *name, struct ethtool_driver 
 {
 	struct ethtool_drvinfo info = {.cmd = ETHTOOL_GDRVINFO};
 
-	*ret = (struct ethtool_driver){0};
+	*ret = (struct ethtool_driver){};
 	if (ethtool_call(nl, name, &info) < 0) {
 		ret->is_detached = errno == ENODEV;
 		return;

@@ -64,7 +64,7 @@ static void add_text(
 int ethtool_rss_read(struct nl *nl, const char *name, struct strlist *ret, struct err *err)
 {
 	cleanup_free union rss *r = xcalloc(1, sizeof(*r));
-	cleanup_buf struct buf table = {0}, key = {0};
+	cleanup_buf struct buf table = {}, key = {};
 	uint32_t size, key_size;
 
 	if (read_context(nl, name, 0, r) < 0)

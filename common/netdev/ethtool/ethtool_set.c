@@ -75,7 +75,7 @@ int ethtool_set_numbers(const struct ethtool_link *link, enum ethtool_group grou
 	struct ethtool_number *v, size_t n, struct err *err)
 {
 	cleanup_nl_msg struct nl_msg *msg = request(link, groups[group].set);
-	struct nl_answer a = {0};
+	struct nl_answer a = {};
 	const char *refused = NULL;
 
 	for (size_t i = 0; i < n; i++)

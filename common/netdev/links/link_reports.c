@@ -74,7 +74,7 @@ static void put_types(struct filter *f)
 	put(f, BPF_RET | BPF_K, DROP, 0, 0);
 }
 
-_Static_assert(offsetof(struct ifinfomsg, ifi_index) == offsetof(struct ifaddrmsg, ifa_index), "one place for both");
+static_assert(offsetof(struct ifinfomsg, ifi_index) == offsetof(struct ifaddrmsg, ifa_index), "one place for both");
 
 /* Loads the link's index as a number, byte by byte from the most significant one. */
 static void put_index(struct filter *f)
@@ -122,7 +122,7 @@ static void attach_filter(int fd, struct filter *filter)
 
 void link_reports_watch_all(int fd)
 {
-	struct filter filter = {0};
+	struct filter filter = {};
 
 	put_types(&filter);
 	put(&filter, BPF_RET | BPF_K, PASS, 0, 0);
@@ -132,7 +132,7 @@ void link_reports_watch_all(int fd)
 void link_reports_watch(int fd, const int *ifindexes, size_t n)
 {
 	cleanup_free int *sorted = xcalloc(n + 1, sizeof(*sorted));
-	struct filter filter = {0};
+	struct filter filter = {};
 
 	if (n)
 		memcpy(sorted, ifindexes, n * sizeof(*sorted));

@@ -5,7 +5,6 @@
  * of rtnetlink(7)); on request also changes of default routes, and of the rules and addresses that select them. */
 
 #include <net/if.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -33,7 +33,7 @@ struct ip_prefix nl_prefix_or_none(const struct nlattr *attr, unsigned length)
 	struct ip_prefix ip = {.bits = attr ? 8 * (unsigned)nla_len(attr) : 0};
 
 	if (ip.bits != 32 && ip.bits != 128)
-		return (struct ip_prefix){0};
+		return (struct ip_prefix){};
 	memcpy(ip.bytes, nla_data(attr), ip.bits / 8);
 	ip.length = MIN(length, ip.bits);
 	return ip;
@@ -75,7 +75,7 @@ int nl_address_read(struct nlmsghdr *h, struct link_address *ret)
 		ret->local = nl_prefix_or_none(attrs[IFA_LOCAL], body->ifa_prefixlen);
 	} else if (!ret->local.bits || ip_address_equal(&ret->local, &ret->peer)) {
 		ret->local = ret->peer;
-		ret->peer = (struct ip_prefix){0};
+		ret->peer = (struct ip_prefix){};
 	}
 	if (attrs[IFA_LABEL])
 		(void)nla_strlcpy(ret->label, attrs[IFA_LABEL], sizeof(ret->label));

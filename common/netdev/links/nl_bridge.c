@@ -45,7 +45,7 @@ static int on_port(struct nl_msg *msg, void *ctx)
 	const struct ifinfomsg *body = nlmsg_data(nlmsg_hdr(msg));
 	struct nlattr *attrs[IFLA_MAX + 1];
 	const struct port_search *s = ctx;
-	struct bridge_port port = {0};
+	struct bridge_port port = {};
 
 	if (nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, IFLA_MAX, NULL) < 0 ||
 		!attrs[IFLA_AF_SPEC] ||
@@ -76,7 +76,7 @@ struct bridge_port bridge_port_find(const struct bridge_ports *ports, int ifinde
 	for (size_t i = 0; i < ports->n; i++)
 		if (ports->v[i].ifindex == ifindex)
 			return ports->v[i];
-	return (struct bridge_port){0};
+	return (struct bridge_port){};
 }
 
 static struct nl_msg *vlan_request(int type, int port, struct bridge_vlan_info info)
@@ -109,7 +109,7 @@ int nl_bridge_port_del_vlan(struct nl *nl, int port, uint16_t vlan, struct err *
 
 int nl_bridge_has_ports(struct nl *nl, const struct link_info *bridge, struct err *err)
 {
-	cleanup_link_info struct link_info port = {0};
+	cleanup_link_info struct link_info port = {};
 
 	if (nl_link_find(nl, link_is_port_of, bridge, &port, err) == 0)
 		return 1;

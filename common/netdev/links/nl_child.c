@@ -91,8 +91,7 @@ static void put_veth(struct nl_msg *msg, const struct new_veth *veth)
 	nl_put_text(msg, IFLA_INFO_KIND, "veth", LINK_KIND_SIZE);
 	data = nl_nest(msg, IFLA_INFO_DATA);
 	peer = nl_nest(msg, VETH_INFO_PEER);
-	(void)nlmsg_append(
-		msg, &(struct ifinfomsg){0}, sizeof(struct ifinfomsg), NLMSG_ALIGNTO);
+	(void)nlmsg_append(msg, &(struct ifinfomsg){}, sizeof(struct ifinfomsg), NLMSG_ALIGNTO);
 	nl_put_text(msg, IFLA_IFNAME, veth->peer_name, IFNAMSIZ);
 	nl_put(msg, IFLA_ADDRESS, mac, nl_parse_mac(veth->peer_mac, mac));
 	nl_put_u32(msg, IFLA_MTU, veth->mtu);

@@ -74,7 +74,7 @@ static void list_holder(
 	nl_put_netns(nl, msg, IFA_TARGET_NETNSID);
 	if (nl_collect(nl, msg, on_far_address, &s, &s, sizeof(s), &ignored) < 0 || !s.ifindex)
 		return;
-	LIST_ADD(ret, (struct link_info){0});
+	LIST_ADD(ret, (struct link_info){});
 	(void)nl_link_get_by_index(nl, s.ifindex, &ret->v[0], &ignored);
 }
 
@@ -83,7 +83,7 @@ static void list_holder(
 static bool search_netns(struct nl *host, int host_netns_fd, int netns_id, int *host_id,
 	const struct far_child_search *search)
 {
-	cleanup_link_list struct link_list links = {0};
+	cleanup_link_list struct link_list links = {};
 	struct err ignored;
 
 	nl_look_into(host, netns_id);
@@ -106,14 +106,14 @@ int nl_far_child_search(struct nl *host, int host_netns_fd,
 {
 	const uint64_t begun_ms = now_ms();
 	const uint64_t end_ms = search->max_ms ? begun_ms + search->max_ms : UINT64_MAX;
-	const struct rtgenmsg body = {0};
-	cleanup_netns_ids struct netns_ids ids = {0};
+	const struct rtgenmsg body = {};
+	cleanup_netns_ids struct netns_ids ids = {};
 	int host_id = NETNS_NO_ID;
 
 	if (is_known_to_be_absent(search))
 		return 0;
 	if (search->seen)
-		*search->seen = (struct far_addresses){0};
+		*search->seen = (struct far_addresses){};
 	if (nl_collect(host, nl_request(RTM_GETNSID, NLM_F_DUMP, &body, sizeof(body)), on_netns,
 		    &ids, &ids.n, sizeof(ids.n), err) < 0)
 		return err_wrap(err, "listing network namespaces");

@@ -22,7 +22,7 @@
 #define ATTR_GRO_IPV4_MAX_SIZE 64
 #define ATTR_NETNS_IMMUTABLE   67 /* of Linux 6.15 */
 #define ATTR_MAX               ATTR_NETNS_IMMUTABLE
-_Static_assert(ATTR_MAX >= IFLA_AF_SPEC && ATTR_MAX >= IFLA_GRO_MAX_SIZE, "one table for all");
+static_assert(ATTR_MAX >= IFLA_AF_SPEC && ATTR_MAX >= IFLA_GRO_MAX_SIZE, "one table for all");
 
 void link_info_fini(struct link_info *link)
 {
@@ -34,7 +34,7 @@ void link_list_fini(struct link_list *list)
 	for (size_t i = 0; i < list->n; i++)
 		link_info_fini(&list->v[i]);
 	free(list->v);
-	*list = (struct link_list){0};
+	*list = (struct link_list){};
 }
 
 /* --- one link ----------------------------------------------------------------------------- */
@@ -179,7 +179,7 @@ static int read_addr_gen_mode(const struct nlattr *spec)
 static bool read_filters_ipv4(const struct nlattr *spec)
 {
 	const struct nlattr *settings = nl_find_in(nl_find_in(spec, AF_INET), IFLA_INET_CONF);
-	uint32_t values[IPV4_DEVCONF_ARP_IGNORE] = {0};
+	uint32_t values[IPV4_DEVCONF_ARP_IGNORE] = {};
 
 	(void)nla_memcpy(values, settings, sizeof(values));
 	return values[IPV4_DEVCONF_RP_FILTER - 1] && values[IPV4_DEVCONF_ARP_IGNORE - 1] == ARP_IGNORE_ALL;
@@ -190,7 +190,7 @@ static int read_link(struct nl_msg *msg, struct link_info *ret)
 	struct nlattr *attrs[ATTR_MAX + 1];
 	const struct ifinfomsg *body = nlmsg_data(nlmsg_hdr(msg));
 
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	if (nlmsg_hdr(msg)->nlmsg_type != RTM_NEWLINK ||
 		nlmsg_parse(nlmsg_hdr(msg), sizeof(*body), attrs, ATTR_MAX, NULL) < 0)
 		return -1;
@@ -284,7 +284,7 @@ static int get_link(struct nl *nl, struct nl_msg *msg, struct link_info *ret, st
 	struct harvest h = {.max = 1, .stats = stats};
 	int rc;
 
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	nl_put_u32(msg, IFLA_EXT_MASK, stats ? 0 : RTEXT_FILTER_SKIP_STATS);
 	nl_put_netns(nl, msg, IFLA_TARGET_NETNSID);
 	rc = nl_ask(nl, msg, on_link, &h, err);
@@ -322,7 +322,7 @@ int nl_link_get_by_index(struct nl *nl, int ifindex, struct link_info *ret, stru
 int nl_link_count(struct nl *nl, int ifindex, struct link_info *ret, struct rtnl_link_stats64 *ret_stats,
 	struct err *err)
 {
-	*ret_stats = (struct rtnl_link_stats64){0};
+	*ret_stats = (struct rtnl_link_stats64){};
 	if (get_link(nl, nl_link_request(RTM_GETLINK, 0, ifindex), ret, ret_stats, err) < 0)
 		return err_wrap(err, "reading the counters of link %d", ifindex);
 	return 0;
@@ -370,9 +370,9 @@ static int list(struct nl *nl, const char *kind, size_t max,
 int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link_info *link),
 	const void *ctx, struct link_info *ret, struct err *err)
 {
-	struct link_list found = {0};
+	struct link_list found = {};
 
-	*ret = (struct link_info){0};
+	*ret = (struct link_info){};
 	if (list(nl, NULL, 1, match, ctx, &found, err) < 0)
 		return -1;
 	if (found.n == 0)
@@ -410,7 +410,7 @@ static bool has_mac(const void *mac, const struct link_info *link)
 
 bool nl_has_link_with_mac(struct nl *nl, const char *mac)
 {
-	cleanup_link_info struct link_info link = {0};
+	cleanup_link_info struct link_info link = {};
 	struct err none;
 
 	return nl_link_find(nl, has_mac, mac, &link, &none) == 0;

@@ -105,7 +105,7 @@ static int on_any_neighbor(struct nl_msg *msg, void *search)
 
 int nl_neighbor_find(struct nl *nl, const char *mac, struct ip_prefix *ret, struct err *err)
 {
-	const struct ndmsg body = {0};
+	const struct ndmsg body = {};
 	struct mac_search s = {.mac = mac};
 
 	if (nl_collect(nl, nl_request(RTM_GETNEIGH, NLM_F_DUMP, &body, sizeof(body)), on_any_neighbor, &s, &s, sizeof(s), err) < 0)
@@ -195,7 +195,7 @@ int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address,
 {
 	struct nl_msg *msg = entry_request(RTM_GETNEIGH, 0, (struct ndmsg){.ndm_ifindex = ifindex}, address);
 
-	*ret = (struct neighbor_entry){0};
+	*ret = (struct neighbor_entry){};
 	return nl_ask(nl, msg, on_entry, ret, err) < 0 && err->sys != ENOENT ? -1 : 0;
 }
 

@@ -20,7 +20,7 @@ static int on_id(struct nl_msg *msg, void *ctx)
 
 int nl_netns_id(struct nl *host, int netns_fd, int seen_from, int *ret, struct err *err)
 {
-	const struct rtgenmsg head = {0};
+	const struct rtgenmsg head = {};
 	struct nl_msg *msg = nl_request(RTM_GETNSID, 0, &head, sizeof(head));
 
 	*ret = NETNS_NO_ID;
@@ -33,7 +33,7 @@ int nl_netns_id(struct nl *host, int netns_fd, int seen_from, int *ret, struct e
 /* The kernel may have numbered it meanwhile. */
 int nl_netns_number(struct nl *host, int netns_fd, int *ret, struct err *err)
 {
-	const struct rtgenmsg head = {0};
+	const struct rtgenmsg head = {};
 	struct nl_msg *msg;
 
 	if (nl_netns_id(host, netns_fd, NETNS_NO_ID, ret, err) < 0 || *ret != NETNS_NO_ID)

@@ -263,7 +263,7 @@ static bool look_up(struct nl *nl, const struct ip_prefix *address, int ifindex,
 	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
 	struct err unreachable;
 
-	*ret = (struct link_route){0};
+	*ret = (struct link_route){};
 	nl_put_ip(msg, RTA_DST, address);
 	if (ifindex)
 		nl_put_u32(msg, RTA_OIF, (uint32_t)ifindex);
@@ -327,7 +327,7 @@ int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link
 		.rtm_flags = ip_prefix_is_v6(&packet->destination) ? 0 : RTM_F_LOOKUP_TABLE};
 	struct nl_msg *msg = nl_request(RTM_GETROUTE, 0, &body, sizeof(body));
 
-	*ret = (struct link_route){0};
+	*ret = (struct link_route){};
 	nl_put_ip(msg, RTA_DST, &packet->destination);
 	nl_put_ip(msg, RTA_SRC, &packet->source);
 	if (packet->incoming)
@@ -405,7 +405,7 @@ static int on_main_default(struct nl_msg *msg, void *ctx)
 
 int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err)
 {
-	struct default_search s = {0};
+	struct default_search s = {};
 
 	for (size_t i = 0; !s.ifindex && i < ARRAY_SIZE(families); i++) {
 		struct nl_msg *msg = dump_request(families[i], RTA_TABLE, RT_TABLE_MAIN);
@@ -480,7 +480,7 @@ int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_p
 	struct nl_msg *msg = dump_request(ip_prefix_family(&route->destination), RTA_TABLE, route->table);
 	struct rival_search s = {route, own_proto, ret};
 
-	*ret = (struct route_rivals){0};
+	*ret = (struct route_rivals){};
 	if (nl_collect(nl, msg, on_rival, &s, ret, sizeof(*ret), err) < 0 && err->sys != ENOENT)
 		return err_wrap(err, "listing the routes of table %u", route->table);
 	return 0;

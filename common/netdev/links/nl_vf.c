@@ -163,7 +163,7 @@ static void add_stats(const struct nlattr *info, unsigned vf, struct vf_stats_li
 		return;
 	to->v = xrealloc(to->v, vf + 1, sizeof(*to->v));
 	while (to->n < vf)
-		to->v[to->n++] = (struct rtnl_link_stats64){0};
+		to->v[to->n++] = (struct rtnl_link_stats64){};
 	to->v[to->n++] = (struct rtnl_link_stats64){
 		.rx_packets = read_counter(stats, IFLA_VF_STATS_RX_PACKETS),
 		.tx_packets = read_counter(stats, IFLA_VF_STATS_TX_PACKETS),
@@ -297,7 +297,7 @@ int nl_vf_list(struct nl *nl, const char *pf_name, struct vf_port_list *ret, str
 	struct sought s = {.ports = ret};
 	int rc;
 
-	*ret = (struct vf_port_list){0};
+	*ret = (struct vf_port_list){};
 	rc = look_for(nl, pf_name, &s, err);
 	if (rc != 0 || s.is_torn)
 		ret->n = 0;
@@ -311,7 +311,7 @@ int nl_vf_count(struct nl *nl, const char *pf_name, struct vf_stats_list *ret, s
 	struct sought s = {.stats = ret};
 	int rc;
 
-	*ret = (struct vf_stats_list){0};
+	*ret = (struct vf_stats_list){};
 	rc = look_for(nl, pf_name, &s, err);
 	if (rc == 0 && !s.is_torn)
 		return 0;

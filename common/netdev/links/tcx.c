@@ -29,7 +29,7 @@ static int detach_last(int ifindex, uint32_t direction)
 
 void tcx_list(int ifindex, struct strlist *ret)
 {
-	uint32_t ids[MAX_PROGRAMS] = {0};
+	uint32_t ids[MAX_PROGRAMS] = {};
 
 	for (size_t i = 0; i < ARRAY_SIZE(directions); i++) {
 		union bpf_attr attr = {.query = {.target_fd = (uint32_t)ifindex,

@@ -9,8 +9,6 @@
  * namespace gets an error.
  */
 
-#include <stdbool.h>
-
 #include "common/base/err.h"
 
 /* Opens the namespace of this process, for `own` below. Returns the descriptor, or -1. */

@@ -13,7 +13,6 @@
 #include <linux/if_ether.h>
 #include <linux/if_link.h>
 #include <net/if.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/err.h"

@@ -81,7 +81,7 @@ int nl_generic_family(struct nl *nl, const char *name, struct nl_family *ret, st
 {
 	struct nl_msg *msg = nl_generic_request(GENL_ID_CTRL, 0, CTRL_CMD_GETFAMILY);
 
-	*ret = (struct nl_family){0};
+	*ret = (struct nl_family){};
 	nl_put_text(msg, CTRL_ATTR_FAMILY_NAME, name, GENL_NAMSIZ);
 	if (nl_ask(nl, msg, on_family, ret, err) == 0)
 		return 0;

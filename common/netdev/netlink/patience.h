@@ -8,7 +8,6 @@
  * The process serves nothing else meanwhile, so the time is short. A longer reset is left to the caller of the manager.
  */
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "common/base/err.h"
@@ -27,7 +26,7 @@ bool patience_waits(struct patience *patience, const struct err *err);
 /* Repeats a call that fills err, for as long as it fails and patience_waits(). Returns its last result. */
 #define PATIENTLY(call, err)                                                                   \
 	__extension__({                                                                        \
-		struct patience patience_ = {0};                                               \
+		struct patience patience_ = {};                                                \
 		int rc_;                                                                       \
 		while ((rc_ = (call)) < 0 && patience_waits(&patience_, err))                  \
 			;                                                                      \

@@ -33,8 +33,8 @@ bool reports_are_waiting(int fd)
 
 bool reports_drain(int fd, void (*each)(void *ctx, void *message, size_t len), void *ctx)
 {
-	_Alignas(struct nlmsghdr) char buffer[REPORT_SIZE + 1];
-	struct sockaddr_nl from = {0};
+	alignas(struct nlmsghdr) char buffer[REPORT_SIZE + 1];
+	struct sockaddr_nl from = {};
 	bool is_complete = true;
 
 	while (fd >= 0) {

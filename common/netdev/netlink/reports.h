@@ -3,7 +3,6 @@
 
 /* Netlink sockets for the kernel's notifications, of any family (netlink(7)). */
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

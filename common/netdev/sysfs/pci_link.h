@@ -7,7 +7,6 @@
  */
 
 #include <net/if.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct pci_link {
