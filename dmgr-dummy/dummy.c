@@ -112,7 +112,7 @@ static bool is_name(const char *name)
 	return strcmp(name, canonical) == 0;
 }
 
-static int check_state(const void *state, const char *device, struct err *err)
+[[nodiscard]] static int check_state(const void *state, const char *device, struct err *err)
 {
 	const struct dummy_state *s = state;
 
@@ -133,7 +133,7 @@ static struct made_link made_link(void *ctx, const struct manager_device *d)
 
 /* --- configuration and inventory ---------------------------------------------------------- */
 
-static int configure(void *ctx, const void *config, struct err *err UNUSED)
+[[nodiscard]] static int configure(void *ctx, const void *config, struct err *err UNUSED)
 {
 	const struct dummy_config *c = config;
 	struct dummy *d = ctx;
@@ -142,7 +142,7 @@ static int configure(void *ctx, const void *config, struct err *err UNUSED)
 	return 0;
 }
 
-static int discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
+[[nodiscard]] static int discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 {
 	const struct dummy *d = ctx;
 	char name[IFNAMSIZ];
@@ -156,7 +156,7 @@ static int discover(void *ctx, struct device_list *ret, struct err *err UNUSED)
 	return 0;
 }
 
-static int restore(
+[[nodiscard]] static int restore(
 	void *ctx, struct manager_device *d, struct device *ret, struct err *err UNUSED)
 {
 	make_device(d->name, made_link(ctx, d).ifindex, "", ret);
@@ -182,7 +182,7 @@ static bool is_unmarked(const struct dummy *d, const struct link_info *link)
 	       is_name(link->name);
 }
 
-static int delete_each(struct dummy *d, const struct link_list *links, struct err *err)
+[[nodiscard]] static int delete_each(struct dummy *d, const struct link_list *links, struct err *err)
 {
 	for (size_t i = 0; i < links->n; i++)
 		if (is_unmarked(d, &links->v[i]) &&
@@ -193,14 +193,14 @@ static int delete_each(struct dummy *d, const struct link_list *links, struct er
 }
 
 /* All at once, unless another owner's link is in the group. n of the links are ours. */
-static int delete_unmarked(struct dummy *d, const struct link_list *links, size_t n, struct err *err)
+[[nodiscard]] static int delete_unmarked(struct dummy *d, const struct link_list *links, size_t n, struct err *err)
 {
 	if (n == 0 || n < links->n)
 		return delete_each(d, links, err);
 	return nl_link_del_group(&d->host.nl, GROUP_UNMARKED, err) < 0 && err->kind != ERR_NOT_FOUND ? -1 : 0;
 }
 
-static int tidy(void *ctx, struct err *err)
+[[nodiscard]] static int tidy(void *ctx, struct err *err)
 {
 	cleanup_link_list struct link_list found = {};
 	struct dummy *d = ctx;
@@ -223,7 +223,7 @@ static int tidy(void *ctx, struct err *err)
 /* --- setup -------------------------------------------------------------------------------- */
 
 /* ERR_CONFLICT unless the link is a dummy link without a mark or with this claim's. */
-static int check_link(const struct dummy *dummy, const struct link_info *link,
+[[nodiscard]] static int check_link(const struct dummy *dummy, const struct link_info *link,
 	const struct manager_device *d, struct err *err)
 {
 	if (!is_dummy(dummy, link))
@@ -233,7 +233,7 @@ static int check_link(const struct dummy *dummy, const struct link_info *link,
 	return link_check_owner(link, d->name, d->mark, err);
 }
 
-static int set_mark(struct dummy *dummy, const struct manager_device *d, struct link_info *ret_link,
+[[nodiscard]] static int set_mark(struct dummy *dummy, const struct manager_device *d, struct link_info *ret_link,
 	struct err *err)
 {
 	if (link_get_named(&dummy->host.nl, d->name, ret_link, err) < 0 ||
@@ -245,7 +245,7 @@ static int set_mark(struct dummy *dummy, const struct manager_device *d, struct 
 }
 
 /* Whether the link that has the name already can be the claim's. */
-static int check_adoption(struct dummy *dummy, const struct manager_device *d, struct err *err)
+[[nodiscard]] static int check_adoption(struct dummy *dummy, const struct manager_device *d, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 
@@ -257,7 +257,7 @@ static int check_adoption(struct dummy *dummy, const struct manager_device *d, s
 	return check_link(dummy, &link, d, err);
 }
 
-static int add(struct dummy *dummy, const char *name, struct err *err)
+[[nodiscard]] static int add(struct dummy *dummy, const char *name, struct err *err)
 {
 	struct nl *host = &dummy->host.nl;
 	char mac[LINK_MAC_SIZE];
@@ -272,7 +272,7 @@ static int add(struct dummy *dummy, const char *name, struct err *err)
 	return rc;
 }
 
-static int create(struct dummy *dummy, const struct manager_device *d, struct err *err)
+[[nodiscard]] static int create(struct dummy *dummy, const struct manager_device *d, struct err *err)
 {
 	if (add(dummy, d->name, err) == 0)
 		return 0;
@@ -282,7 +282,7 @@ static int create(struct dummy *dummy, const struct manager_device *d, struct er
 }
 
 /* Adopts a dummy link of that name which no claim has, so it can be repeated. */
-static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+[[nodiscard]] static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 
@@ -297,7 +297,7 @@ static int setup(void *ctx, struct manager_device *d, struct device *ret, struct
 /* --- free --------------------------------------------------------------------------------- */
 
 /* A CNI plugin has moved the link, and may have returned it with any name and alias. 1: no link has its number. */
-static int free_after_cni(
+[[nodiscard]] static int free_after_cni(
 	struct dummy *dummy, const struct manager_device *d, int ifindex, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
@@ -313,7 +313,7 @@ static int free_after_cni(
 	return 0;
 }
 
-static int free_link(void *ctx, struct manager_device *d, struct err *err)
+[[nodiscard]] static int free_link(void *ctx, struct manager_device *d, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 	const int ifindex = made_link(ctx, d).ifindex;

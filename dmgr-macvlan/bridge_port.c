@@ -107,8 +107,8 @@ static bool is_own_bridge(const struct child *c, const struct link_info *master)
 	       strlist_has(&master->altnames, c->parent);
 }
 
-static int read_vlans(struct nl *host, const struct link_info *port, int bridge, int vlan,
-	struct bridge_port *ret, struct err *err)
+[[nodiscard]] static int read_vlans(struct nl *host, const struct link_info *port, int bridge,
+	int vlan, struct bridge_port *ret, struct err *err)
 {
 	cleanup_bridge_ports struct bridge_ports all = {};
 
@@ -145,7 +145,8 @@ int bridge_port_examine(struct nl *host, const struct child *c, const struct lin
 /* --- joining ------------------------------------------------------------------------------ */
 
 /* When its address is set, a link loses its neighbors, also the permanent ones. */
-static int fix_address(struct nl *host, const struct link_info *bridge, struct err *err)
+[[nodiscard]] static int fix_address(
+	struct nl *host, const struct link_info *bridge, struct err *err)
 {
 	cleanup_neighbor_list struct neighbor_list neighbors = {};
 
@@ -159,7 +160,8 @@ static int fix_address(struct nl *host, const struct link_info *bridge, struct e
 }
 
 /* A bridge with ports is left to follow them, since its owner may rely on that. */
-static int fix_empty_bridge(struct nl *host, const struct link_info *bridge, struct err *err)
+[[nodiscard]] static int fix_empty_bridge(
+	struct nl *host, const struct link_info *bridge, struct err *err)
 {
 	const int has_ports = nl_bridge_has_ports(host, bridge, err);
 
@@ -172,7 +174,7 @@ static int fix_empty_bridge(struct nl *host, const struct link_info *bridge, str
 }
 
 /* A new port is in the bridge's default VLAN, if there is one. */
-static int set_vlan(struct nl *host, const struct link_info *port,
+[[nodiscard]] static int set_vlan(struct nl *host, const struct link_info *port,
 	const struct link_info *bridge, int vlan, struct err *err)
 {
 	struct bridge_port now;

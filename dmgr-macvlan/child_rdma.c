@@ -10,7 +10,8 @@
 #include "common/netdev/adapter/rdma.h"
 #include "common/netdev/sysfs/sysfs.h"
 
-static int check_shared(struct nl *nl, const struct child_state *s, struct err *err)
+[[nodiscard]] static int check_shared(
+	struct nl *nl, const struct child_state *s, struct err *err)
 {
 	bool is_exclusive;
 
@@ -24,7 +25,8 @@ static int check_shared(struct nl *nl, const struct child_state *s, struct err *
 }
 
 /* The adapter's own device, or else one in software on the parent. */
-static int find_device(struct macvlan *m, struct nl *nl, struct child_state *s, struct err *err)
+[[nodiscard]] static int find_device(
+	struct macvlan *m, struct nl *nl, struct child_state *s, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {};
 	struct parent_rdma below;

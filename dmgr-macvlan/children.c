@@ -165,7 +165,7 @@ int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err 
 }
 
 /* What neither the configuration nor the claim has chosen is as the node's own ipvlan interfaces have it. */
-static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
+[[nodiscard]] static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mode,
 	bool has_flag, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {}, vlan = {};
@@ -192,7 +192,8 @@ static int follow_node(struct macvlan *m, struct manager_device *d, bool has_mod
 	return 0;
 }
 
-static int choose_type_and_mode(struct macvlan *m, struct manager_device *d, struct err *err)
+[[nodiscard]] static int choose_type_and_mode(
+	struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct ipvlan_options *ipvlan = config_interface(d->alloc->config)->ipvlan;
 	struct child_state *s = d->state;
@@ -218,7 +219,7 @@ static bool has_own_mac(const struct child_state *s)
 }
 
 /* It is chosen now, so that it stays when the pod gets a new sandbox, and is the one that a DHCP server has seen. */
-static int choose_mac(
+[[nodiscard]] static int choose_mac(
 	const struct device_config *config, struct child_state *s, struct err *err)
 {
 	unsigned char b[ETH_ALEN];
@@ -233,7 +234,8 @@ static int choose_mac(
 	return 0;
 }
 
-static int choose_rate(const struct device_alloc *a, struct child_state *s, struct err *err)
+[[nodiscard]] static int choose_rate(
+	const struct device_alloc *a, struct child_state *s, struct err *err)
 {
 	const char *booked = strmap_get(&a->consumed_capacity, CAPACITY_BANDWIDTH);
 	struct quantity bits = {};
@@ -249,7 +251,7 @@ static int choose_rate(const struct device_alloc *a, struct child_state *s, stru
 	return 0;
 }
 
-static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
+[[nodiscard]] static int choose(struct macvlan *m, struct manager_device *d, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
 	const struct child *known = child_find(m, d->mark);
@@ -282,8 +284,8 @@ int child_check_mtu(const struct device_config *config, const struct child_state
 		parent->numbers[LINK_MTU], s->parent);
 }
 
-static int check_options(const struct device_config *config, const struct child_state *s,
-	const struct link_info *parent, struct err *err)
+[[nodiscard]] static int check_options(const struct device_config *config,
+	const struct child_state *s, const struct link_info *parent, struct err *err)
 {
 	if (child_check_mtu(config, s, parent, err) < 0)
 		return -1;

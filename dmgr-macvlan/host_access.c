@@ -88,7 +88,7 @@ static void access_fini(struct access *a)
 #define cleanup_access __attribute__((cleanup(access_fini)))
 
 /* The routes would be in another table than the parent's subnets. A port has no children at all. */
-static int read_parent(
+[[nodiscard]] static int read_parent(
 	struct macvlan *m, const char *name, struct link_info *ret, struct err *err)
 {
 	if (nl_link_get(&m->host.nl, name, ret, err) < 0)
@@ -145,7 +145,7 @@ static void see_lost_routes(struct macvlan *m, const char *parent, const struct 
 	}
 }
 
-static int update_routes(
+[[nodiscard]] static int update_routes(
 	struct macvlan *m, const char *parent, struct access *a, struct err *err)
 {
 	cleanup_address_list struct address_list own = {};
@@ -164,7 +164,7 @@ static int update_routes(
 }
 
 /* The reports begin before anything is read that they are about. */
-static int open_access(
+[[nodiscard]] static int open_access(
 	struct macvlan *m, const char *parent, struct access *ret, struct err *err)
 {
 	int rc;
@@ -214,7 +214,7 @@ static bool is_routed(const struct host_routes *routes, const struct child *chil
 }
 
 /* Returns 1 and sets err if only some addresses of the child have a route. */
-static int check_routed(
+[[nodiscard]] static int check_routed(
 	const struct host_routes *routes, const struct child *child, struct err *err)
 {
 	LIST_FOR_EACH (const struct host_route, route, routes)
@@ -329,7 +329,7 @@ static bool on_far_macvlan(void *ctx, const struct link_info *link)
 	return false;
 }
 
-static int find_children(struct macvlan *m, const char *parent, struct err *err)
+[[nodiscard]] static int find_children(struct macvlan *m, const char *parent, struct err *err)
 {
 	const struct far_child_search search = {
 		.kind = "macvlan", .each = on_far_macvlan, .ctx = m};
@@ -363,7 +363,7 @@ static void doubt_children(struct macvlan *m, const char *parent)
 			m->children.v[i].place = PLACE_UNKNOWN;
 }
 
-static int converge_parent(struct macvlan *m, const char *parent, struct err *err)
+[[nodiscard]] static int converge_parent(struct macvlan *m, const char *parent, struct err *err)
 {
 	cleanup_access struct access a = {};
 

@@ -21,7 +21,7 @@ void host_access_detach(struct macvlan *m, struct child *child);
 bool host_access_is_needed(const struct macvlan *m, const char *parent);
 
 /* Deletes the host's macvlans that are not needed. As manager_ops.tidy. */
-int host_access_tidy(void *ctx, struct err *err);
+[[nodiscard]] int host_access_tidy(void *ctx, struct err *err);
 /* The same, and completes the others and their routes. What fails becomes a note of the inventory.
  * Returns whether it must be repeated. */
 bool host_access_converge(struct macvlan *m, struct device_list *inventory);

@@ -63,7 +63,8 @@ int host_link_get(struct nl *host, int parent_ifindex, struct link_info *ret, st
 
 /* Running pods know the MAC address, so a link that is created again gets the same. The index is
  * in it because VLAN interfaces have the address of their adapter. */
-static int create_host_link(struct nl *host, const struct link_info *parent, struct err *err)
+[[nodiscard]] static int create_host_link(
+	struct nl *host, const struct link_info *parent, struct err *err)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE] = {};
 	cleanup_free char *seed = xasprintf("%s %d", parent->mac, parent->ifindex);
@@ -87,7 +88,8 @@ static int create_host_link(struct nl *host, const struct link_info *parent, str
 	return nl_child_add(host, &child, err);
 }
 
-static int set_filter(struct nl *host, const struct link_info *link, struct err *err)
+[[nodiscard]] static int set_filter(
+	struct nl *host, const struct link_info *link, struct err *err)
 {
 	const uint16_t n = ARRAY_SIZE(only_unicast_ip);
 
@@ -96,7 +98,8 @@ static int set_filter(struct nl *host, const struct link_info *link, struct err 
 	return nl_filter_sent(host, link->ifindex, only_unicast_ip, n, err);
 }
 
-static int complete_host_link(struct nl *host, const struct link_info *link, struct err *err)
+[[nodiscard]] static int complete_host_link(
+	struct nl *host, const struct link_info *link, struct err *err)
 {
 	const bool has_ipv6 = link->addr_gen_mode >= 0;
 

@@ -13,7 +13,7 @@ struct host_reports {
 };
 
 /* The socket gets no report before host_reports_watch(). */
-int host_reports_open(struct host_reports *reports, struct err *err);
+[[nodiscard]] int host_reports_open(struct host_reports *reports, struct err *err);
 void host_reports_fini(struct host_reports *reports);
 /* link is the host's macvlan on the parent; 0: it is not known yet. */
 void host_reports_watch(struct host_reports *reports, int parent, int link);

@@ -112,7 +112,7 @@ static struct host_route *find_route(
 	return route && !route->refusal ? route : NULL;
 }
 
-static int refuse_gateways(
+[[nodiscard]] static int refuse_gateways(
 	struct nl *host, int parent, const struct host_routes *routes, struct err *err)
 {
 	cleanup_route_list struct route_list hops = {};
@@ -130,7 +130,7 @@ static int refuse_gateways(
 
 /* --- the kernel's tables ------------------------------------------------------------------ */
 
-static int delete_other_routes(
+[[nodiscard]] static int delete_other_routes(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
 	cleanup_route_list struct route_list present = {};
@@ -162,7 +162,7 @@ static void refuse_routed_elsewhere(
 				"the node has the address itself, or another route to it";
 }
 
-static int delete_other_neighbors(
+[[nodiscard]] static int delete_other_neighbors(
 	struct nl *host, int link, const struct host_routes *routes, struct err *err)
 {
 	cleanup_neighbor_list struct neighbor_list present = {};
@@ -182,7 +182,7 @@ static int delete_other_neighbors(
 	return 0;
 }
 
-static int add_missing(
+[[nodiscard]] static int add_missing(
 	struct nl *host, int link, const struct host_route *wanted, struct err *err)
 {
 	struct link_neighbor neighbor = {.address = wanted->address, .proto = LINK_PROTO};

@@ -22,5 +22,5 @@ LIST_TYPE(host_routes, struct host_route);
 void host_routes_add(
 	struct host_routes *to, const struct child *child, const struct address_list *own);
 /* Makes these the only routes and neighbors of the host's macvlan `link`, and sorts them. */
-int host_routes_apply(
+[[nodiscard]] int host_routes_apply(
 	struct nl *host, int parent, int link, struct host_routes *routes, struct err *err);

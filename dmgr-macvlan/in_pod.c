@@ -87,7 +87,7 @@ static const uint32_t kernel_modes[] = {
 #define KERNEL_ENOTSUPP 524 /* include/linux/errno.h; it is not in the C library's headers */
 
 /* The causes that are left are links which netclaim has not made, or which end with a namespace. */
-static int explain(const struct child_state *s, struct err *err)
+[[nodiscard]] static int explain(const struct child_state *s, struct err *err)
 {
 	const char *type = child_kind(s->type.v);
 
@@ -129,7 +129,7 @@ int macvlan_tidy(void *ctx, struct err *err)
 	return 0;
 }
 
-static int create_on_host(struct macvlan *m, const struct manager_device *d,
+[[nodiscard]] static int create_on_host(struct macvlan *m, const struct manager_device *d,
 	const struct link_ends *ends, const struct new_child *in_pod, struct err *err)
 {
 	struct new_child child = *in_pod;
@@ -187,8 +187,9 @@ static void forget_earlier_mtus(struct child *child, struct rec_int mtu)
 	child->parent_mtu = (struct parent_mtu){.now = mtu, .lowest = mtu, .highest = mtu};
 }
 
-static int create(struct macvlan *m, struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct link_info *ret, struct err *err)
+[[nodiscard]] static int create(struct macvlan *m, struct manager_device *d,
+	const char *if_name, const struct link_ends *ends, struct link_info *ret,
+	struct err *err)
 {
 	cleanup_link_info struct link_info parent = {};
 	struct child *known = child_find(m, d->mark);
@@ -223,7 +224,7 @@ static int create(struct macvlan *m, struct manager_device *d, const char *if_na
 }
 
 /* A virtual link has features, and a veth also channels. Its driver has none of the other operations of ethtool. */
-static int plan_ethtool(struct manager_device *d, struct err *err)
+[[nodiscard]] static int plan_ethtool(struct manager_device *d, struct err *err)
 {
 	const struct ethtool_options *o = d->alloc->config ? d->alloc->config->ethtool : NULL;
 	const struct child_state *s = d->state;
@@ -245,8 +246,8 @@ static int plan_ethtool(struct manager_device *d, struct err *err)
 
 /* Creates the child on a veth instead of its parent. A VLAN interface beside it shows whether the kernel can make the one
  * that the child would be on. */
-static int add_stand_in(struct macvlan *m, struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct err *err)
+[[nodiscard]] static int add_stand_in(struct macvlan *m, struct manager_device *d,
+	const char *if_name, const struct link_ends *ends, struct err *err)
 {
 	cleanup_link_info struct link_info lower = {}, veth = {};
 	const struct child_state *s = d->state;
@@ -287,7 +288,7 @@ int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 
 /* --- setting up --------------------------------------------------------------------------- */
 
-static int mark(
+[[nodiscard]] static int mark(
 	struct nl *pod, const struct manager_device *d, struct link_info *link, struct err *err)
 {
 	const uint32_t group = link->numbers[LINK_GROUP];
@@ -335,8 +336,8 @@ static char *join_notes(const struct macvlan *m, const struct child_state *s,
 }
 
 /* A port that works stays on its bridge. Another one joins the present parent of its group. */
-static int connect_port(struct macvlan *m, struct manager_device *d, struct child *child,
-	struct link_info *ret_bridge, struct err *err)
+[[nodiscard]] static int connect_port(struct macvlan *m, struct manager_device *d,
+	struct child *child, struct link_info *ret_bridge, struct err *err)
 {
 	cleanup_link_info struct link_info port = {};
 	struct nl *host = &m->host.nl;
@@ -355,7 +356,7 @@ static int connect_port(struct macvlan *m, struct manager_device *d, struct chil
 }
 
 /* link_ends.max_mtu limits an MTU that is being set; this lowers one that the link has already. */
-static int limit_mtu(struct nl *pod, const struct manager_device *d,
+[[nodiscard]] static int limit_mtu(struct nl *pod, const struct manager_device *d,
 	const struct link_info *link, const struct link_info *parent,
 	struct device_attach_result *to, struct err *err)
 {
@@ -395,9 +396,9 @@ static bool restores_ipv6(const struct device_attach *a, const struct link_info 
 	       !config_field_with_ipv6(a->allocation->config);
 }
 
-static int complete(struct macvlan *m, struct manager_device *d, struct child *child,
-	const struct device_attach *a, struct link_ends ends, struct link_info *link,
-	struct device_attach_result *ret, struct err *err)
+[[nodiscard]] static int complete(struct macvlan *m, struct manager_device *d,
+	struct child *child, const struct device_attach *a, struct link_ends ends,
+	struct link_info *link, struct device_attach_result *ret, struct err *err)
 {
 	cleanup_free char *of_rate = limit_rate(ends.pod, d->state, child, link);
 	cleanup_free char *of_access = NULL;
@@ -481,8 +482,9 @@ static void leave_pod(struct macvlan *m, const struct manager_device *d)
 
 /* --- the operations ----------------------------------------------------------------------- */
 
-static int find_in_pod(const struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_in_pod(const struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, struct link_info *ret,
+	struct err *err)
 {
 	const struct link_origin origin = origin_of(d);
 	const struct child_state *s = d->state;

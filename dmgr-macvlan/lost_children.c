@@ -98,7 +98,7 @@ int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, s
 }
 
 /* Returns as bridge_port_examine() does. */
-static int examine_port(
+[[nodiscard]] static int examine_port(
 	struct macvlan *m, struct child *c, const char **ret_why, struct err *err)
 {
 	cleanup_link_info struct link_info port = {}, bridge = {};
@@ -169,7 +169,7 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 	}
 }
 
-static int read_parent_of_link(
+[[nodiscard]] static int read_parent_of_link(
 	struct macvlan *m, const struct child *c, struct link_info *ret, struct err *err)
 {
 	int ifindex = c->parent_ifindex;
@@ -247,8 +247,8 @@ static int explain_loss(const struct child_state *s, const struct link_info *par
 }
 
 /* Reads the link that the child is made on. The parent stands for a VLAN interface that the next attach creates. */
-static int read_lower(struct macvlan *m, const struct child *c, const char *parent,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int read_lower(struct macvlan *m, const struct child *c,
+	const char *parent, struct link_info *ret, struct err *err)
 {
 	cleanup_link_info struct link_info vlan = {};
 	int rc;
@@ -269,8 +269,8 @@ static int read_lower(struct macvlan *m, const struct child *c, const char *pare
 }
 
 /* The reports begin before a second read, so that its return is not missed. */
-static int read_parent(struct macvlan *m, struct child *c, bool has_link, struct link_info *ret,
-	struct err *err)
+[[nodiscard]] static int read_parent(struct macvlan *m, struct child *c, bool has_link,
+	struct link_info *ret, struct err *err)
 {
 	char parent[IFNAMSIZ];
 
@@ -353,8 +353,8 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 }
 
 /* Until the attach has recorded the child's place in the pod, the port need not exist. */
-static int verify_port(struct macvlan *m, struct manager_device *d, struct child *c,
-	struct device_verdict *ret, struct err *err)
+[[nodiscard]] static int verify_port(struct macvlan *m, struct manager_device *d,
+	struct child *c, struct device_verdict *ret, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {};
 	const struct child_state *s = d->state;

@@ -15,7 +15,7 @@ static int sysfs_of(void *ctx)
 	return m->sys_fd;
 }
 
-static int open_all(void *ctx, const char *sysfs_root, struct err *err)
+[[nodiscard]] static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
 	struct macvlan *m = ctx;
 
@@ -29,7 +29,7 @@ static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 	return manager_watch(&m->host, m->host_reports.fd, err);
 }
 
-static int configure(void *ctx, const void *config, struct err *err)
+[[nodiscard]] static int configure(void *ctx, const void *config, struct err *err)
 {
 	struct macvlan *m = ctx;
 
@@ -57,7 +57,7 @@ static bool woken(void *ctx)
 }
 
 /* A port may have lost its bridge while no manager ran. */
-static int tidy(void *ctx, struct err *err)
+[[nodiscard]] static int tidy(void *ctx, struct err *err)
 {
 	struct macvlan *m = ctx;
 
@@ -69,7 +69,7 @@ static int tidy(void *ctx, struct err *err)
 
 /* All links are watched while it looks, so that none can change unseen before its index is known. Links of the manager that
  * are no longer needed are deleted first: they would count as a use of the parent. */
-static int discover(void *ctx, struct device_list *ret, struct err *err)
+[[nodiscard]] static int discover(void *ctx, struct device_list *ret, struct err *err)
 {
 	struct macvlan *m = ctx;
 	struct err later;

@@ -119,7 +119,7 @@ extern const struct privileges macvlan_privileges;
 void macvlan_fini(struct macvlan *m);
 
 /* parents.c */
-int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
+[[nodiscard]] int macvlan_discover(void *ctx, struct device_list *ret, struct err *err);
 bool macvlan_woken(void *ctx);
 /* NULL: it is missing. */
 const struct parent *parent_find(struct macvlan *m, const char *name);
@@ -133,28 +133,29 @@ static inline struct parent *parent_by_index(const struct macvlan *m, int ifinde
 }
 void parent_read_rdma(struct macvlan *m, const struct link_info *link, struct parent_rdma *ret);
 /* Reads the link of a child's parent, and refuses one that cannot have this child. */
-int parent_open(
+[[nodiscard]] int parent_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
 /* The same, but returns the link that the child is made on: for a child in a VLAN that interface, which it creates if necessary. */
-int lower_open(
+[[nodiscard]] int lower_open(
 	struct macvlan *m, const struct child_state *s, struct link_info *ret, struct err *err);
 
 /* children.c */
 manager_device_op macvlan_restore, macvlan_setup;
 /* Chooses and checks as macvlan_setup() does, but creates no VLAN interface and does not keep the child. Children of other
  * claims do not count. *ret is the link that the child would be on, or the parent if the manager would create that link. */
-int child_check_example(
+[[nodiscard]] int child_check_example(
 	struct macvlan *m, struct manager_device *d, struct link_info *ret, struct err *err);
-int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
+[[nodiscard]] int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err);
-int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
+[[nodiscard]] int macvlan_free(void *ctx, struct manager_device *d, struct err *err);
 /* For a child whose link is to be made: sets its parent to the present one of its group. */
-int child_choose_parent(struct macvlan *m, struct manager_device *d, struct err *err);
+[[nodiscard]] int child_choose_parent(
+	struct macvlan *m, struct manager_device *d, struct err *err);
 /* Sets the parent in the state of a child. */
 void child_move_to(struct macvlan *m, struct manager_device *d, const char *parent);
 /* Refuses an MTU that is more than the parent's. */
-int child_check_mtu(const struct device_config *config, const struct child_state *s,
-	const struct link_info *parent, struct err *err);
+[[nodiscard]] int child_check_mtu(const struct device_config *config,
+	const struct child_state *s, const struct link_info *parent, struct err *err);
 void macvlan_forget(void *ctx);
 void children_drop_former(struct macvlan *m);
 /* Whether the child is of this group, and was prepared before its setting "shared" was changed. */
@@ -173,7 +174,8 @@ void child_suspect(struct macvlan *m, const struct child *child);
 /* The child has been attached, or with ifindex 0 detached. */
 void child_set_parent(struct macvlan *m, struct child *c, int ifindex);
 /* Reads the port of a child of the type bridge. The kernel reports its changes from now on. */
-int child_read_port(struct macvlan *m, struct child *c, struct link_info *ret, struct err *err);
+[[nodiscard]] int child_read_port(
+	struct macvlan *m, struct child *c, struct link_info *ret, struct err *err);
 /* Returns whether that port works, and sets it down if not. */
 bool child_guard_port(struct macvlan *m, struct child *c);
 void lost_children_see(struct macvlan *m, const struct link_report *report);
@@ -181,13 +183,14 @@ void lost_children_see(struct macvlan *m, const struct link_report *report);
 void children_follow_names(struct macvlan *m);
 uint64_t macvlan_view(void *ctx, const struct manager_device *d, struct parent_mtu *ret_mtu);
 bool macvlan_takes_parents_mtu(const struct manager_device *d);
-int macvlan_verify(
+[[nodiscard]] int macvlan_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 
 /* in_pod.c */
-int macvlan_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct device_attach_result *ret, struct err *err);
-int macvlan_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct err *err);
-int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err);
-int macvlan_tidy(void *ctx, struct err *err);
+[[nodiscard]] int macvlan_attach(void *ctx, struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends,
+	struct device_attach_result *ret, struct err *err);
+[[nodiscard]] int macvlan_detach(void *ctx, struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, struct err *err);
+[[nodiscard]] int macvlan_reclaim(void *ctx, struct manager_device *d, struct err *err);
+[[nodiscard]] int macvlan_tidy(void *ctx, struct err *err);

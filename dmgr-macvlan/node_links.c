@@ -94,7 +94,7 @@ int node_ipvlan_find(struct manager_host *host, const struct link_info *parent,
 		       : -1;
 }
 
-static int check_ipvlan(struct manager_host *host, const struct link_info *parent,
+[[nodiscard]] static int check_ipvlan(struct manager_host *host, const struct link_info *parent,
 	const struct child_state *child, struct err *err)
 {
 	struct node_ipvlan other;
@@ -151,7 +151,7 @@ int vlan_name_ways(struct err *err)
 		what.message);
 }
 
-static int check_vlan(
+[[nodiscard]] static int check_vlan(
 	struct nl *host, const struct link_info *parent, uint16_t vlan, struct err *err)
 {
 	cleanup_link_list struct link_list links = {};

@@ -11,5 +11,5 @@
 
 /* Raises the link's MTU to the parent's, because the kernel only lowers it. Updates *link. The link
  * may be down and without NOARP afterwards, and the caller must then set it up again. */
-int own_link_raise_mtu(struct nl *host, const struct link_info *parent, struct link_info *link,
-	struct err *err);
+[[nodiscard]] int own_link_raise_mtu(struct nl *host, const struct link_info *parent,
+	struct link_info *link, struct err *err);

@@ -93,7 +93,7 @@ static void find_matches(
 	free((void *)all.v);
 }
 
-static int choose_match(
+[[nodiscard]] static int choose_match(
 	const struct link_list *links, struct parent_choice *choice, struct err *err)
 {
 	cleanup_buf struct buf names = BUF_INIT;
@@ -178,7 +178,8 @@ static bool find_former(
 }
 
 /* Returns 1 if the route has moved a moment ago. */
-static int follow_default(struct macvlan *m, struct device_list *inventory, struct err *err)
+[[nodiscard]] static int follow_default(
+	struct macvlan *m, struct device_list *inventory, struct err *err)
 {
 	cleanup_link_info struct link_info link = {}, former = {};
 	struct default_parent *p = &m->default_parent;
@@ -226,7 +227,7 @@ static int follow_default(struct macvlan *m, struct device_list *inventory, stru
 
 /* --- all entries -------------------------------------------------------------------------- */
 
-static int choose_parent(const struct macvlan *m, const struct link_list *links,
+[[nodiscard]] static int choose_parent(const struct macvlan *m, const struct link_list *links,
 	struct parent_choice *choice, struct err *err)
 {
 	const struct macvlan_iface *iface = choice->iface;
@@ -247,8 +248,8 @@ static int choose_parent(const struct macvlan *m, const struct link_list *links,
 }
 
 /* Returns 1 as follow_default() does. */
-static int read_node(struct macvlan *m, struct link_list *links, struct device_list *inventory,
-	struct err *err)
+[[nodiscard]] static int read_node(struct macvlan *m, struct link_list *links,
+	struct device_list *inventory, struct err *err)
 {
 	bool has_default = false, has_patterns = false;
 

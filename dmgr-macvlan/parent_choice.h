@@ -7,7 +7,8 @@
 
 /* Sets m->choices and m->watches_all, and adds a note for each entry without a parent. All links must be watched. Returns
  * 1 if it must be repeated a little later. */
-int parent_choices_update(struct macvlan *m, struct device_list *inventory, struct err *err);
+[[nodiscard]] int parent_choices_update(
+	struct macvlan *m, struct device_list *inventory, struct err *err);
 /* Reports that an entry has no children, because of its parent. Changes *why. */
 void parent_lack(struct macvlan *m, struct device_list *inventory,
 	const struct macvlan_iface *iface, const char *code, struct err *why);

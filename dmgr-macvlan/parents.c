@@ -25,7 +25,8 @@
 
 /* A bridge, bond, team or Open vSwitch takes all frames of its port, before macvlan or ipvlan could. A VLAN interface takes its
  * frames before the master, whose VLAN that then no longer is (__netif_receive_skb_core(), net/core/dev.c). */
-static int check_master(struct nl *host, const struct link_info *link, struct err *err)
+[[nodiscard]] static int check_master(
+	struct nl *host, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info master = {};
 
@@ -38,7 +39,7 @@ static int check_master(struct nl *host, const struct link_info *link, struct er
 	return -1;
 }
 
-static int check_link(
+[[nodiscard]] static int check_link(
 	struct nl *host, bool is_passthru, const struct link_info *link, struct err *err)
 {
 	cleanup_uppers struct uppers uppers = {};
@@ -71,7 +72,7 @@ int parent_open(
 	return rc < 0 ? err_wrap(err, "parent %s", s->parent) : 0;
 }
 
-static int check_node_vlan(struct nl *host, const struct child_state *s,
+[[nodiscard]] static int check_node_vlan(struct nl *host, const struct child_state *s,
 	const struct link_info *link, struct err *err)
 {
 	if (check_link(host, s->mode.v == MODE_PASSTHRU, link, err) == 0)
@@ -387,7 +388,7 @@ static struct parent *see_link(
 }
 
 /* If the node has the VLAN interface, that becomes *shown: the children have its MTU and its faults. */
-static int check_vlan_offer(struct offering *o, const struct child_state *s,
+[[nodiscard]] static int check_vlan_offer(struct offering *o, const struct child_state *s,
 	const struct link_info *parent, const struct parent **shown, struct err *err)
 {
 	const struct link_info *link =
@@ -408,7 +409,7 @@ static int check_vlan_offer(struct offering *o, const struct child_state *s,
 }
 
 /* Of two entries that exclude each other, the one with prepared children has the devices, or else the first. */
-static int check_other_entries(
+[[nodiscard]] static int check_other_entries(
 	const struct offering *o, const struct child_state *s, struct err *err)
 {
 	LIST_FOR_EACH (const struct child_state, other, &o->offered)

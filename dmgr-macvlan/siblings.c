@@ -18,7 +18,7 @@ bool is_same_parent(const struct macvlan *m, const char *a, const char *b)
 	return other && one->ifindex == other->ifindex;
 }
 
-static int check_mac_is_free(
+[[nodiscard]] static int check_mac_is_free(
 	const struct child_state *s, const struct child *other, struct err *err)
 {
 	if (s->mac && strcasecmp(s->mac, other->mac) == 0)
@@ -28,7 +28,7 @@ static int check_mac_is_free(
 	return 0;
 }
 
-static int check_sibling(
+[[nodiscard]] static int check_sibling(
 	const struct child_state *s, const struct child *other, struct err *err)
 {
 	if (s->type.v == CHILD_BRIDGE || other->type == CHILD_BRIDGE)
@@ -53,7 +53,8 @@ static int check_sibling(
 	return check_mac_is_free(s, other, err);
 }
 
-static int name_sibling(const struct child_state *s, const struct child *other, struct err *err)
+[[nodiscard]] static int name_sibling(
+	const struct child_state *s, const struct child *other, struct err *err)
 {
 	const struct err why = *err;
 	struct link_mark mark;
@@ -81,7 +82,7 @@ int siblings_check(
 /* --- entries ------------------------------------------------------------------------------ */
 
 /* An entry without a type counts as macvlan, which a claim gets that does not choose. Otherwise a claim can choose what fits. */
-static int check_offer(
+[[nodiscard]] static int check_offer(
 	const struct child_state *offered, const struct child *other, struct err *err)
 {
 	struct child_state s = *offered;

@@ -5,7 +5,7 @@
 
 #include "dmgr-macvlan/type.h"
 
-int child_state_check(const void *state, const char *device, struct err *err);
+[[nodiscard]] int child_state_check(const void *state, const char *device, struct err *err);
 
 /* "eth0.3". A long name of the family loses its beginning. The caller frees it. */
 char *child_if_name(const struct child_state *s, const char *suffix);

@@ -63,7 +63,7 @@ int64_t iface_count(const struct macvlan_iface *iface)
 	return iface->mode.v == MODE_PASSTHRU ? MIN(iface->count.v, 1) : iface->count.v;
 }
 
-static int check_parent(const char *text, struct err *err)
+[[nodiscard]] static int check_parent(const char *text, struct err *err)
 {
 	if (*text == '@')
 		return strcmp(text, PARENT_DEFAULT) == 0
@@ -73,7 +73,7 @@ static int check_parent(const char *text, struct err *err)
 	return pattern_is_name(text) ? check_if_name(text, err) : check_link_pattern(text, err);
 }
 
-static int check_group(const char *text, struct err *err)
+[[nodiscard]] static int check_group(const char *text, struct err *err)
 {
 	if (strlen(text) >= CHILD_LABEL_SIZE)
 		return err_set(
@@ -81,7 +81,7 @@ static int check_group(const char *text, struct err *err)
 	return check_dns_label(text, err);
 }
 
-static int check_bandwidth(const char *text, struct err *err)
+[[nodiscard]] static int check_bandwidth(const char *text, struct err *err)
 {
 	struct quantity bits;
 
@@ -91,7 +91,7 @@ static int check_bandwidth(const char *text, struct err *err)
 	return 0;
 }
 
-static int check_iface(const void *rec, struct err *err)
+[[nodiscard]] static int check_iface(const void *rec, struct err *err)
 {
 	const struct macvlan_iface *i = rec;
 
@@ -162,7 +162,8 @@ static RECORD(rec_macvlan_iface, struct macvlan_iface, "an interface", check_ifa
 		"`false`."));
 
 /* A parent that occurs twice without a group is refused with its line by statd. */
-static int check_labels(const struct macvlan_config *c, size_t at, struct err *err)
+[[nodiscard]] static int check_labels(
+	const struct macvlan_config *c, size_t at, struct err *err)
 {
 	const struct child_state own = child_state_of(&c->ifaces.v[at]);
 	char label[CHILD_LABEL_SIZE], other_label[CHILD_LABEL_SIZE];
@@ -186,7 +187,7 @@ static int check_labels(const struct macvlan_config *c, size_t at, struct err *e
 	return 0;
 }
 
-static int check_config(const void *rec, struct err *err)
+[[nodiscard]] static int check_config(const void *rec, struct err *err)
 {
 	const struct macvlan_config *c = rec;
 	int64_t total = 0;
@@ -291,8 +292,8 @@ const char *child_family(const struct child_state *s)
 	return s->group ? s->group : s->parent;
 }
 
-static int refuse_choice(const struct child_state *s, const char *parameter, const char *what,
-	const char *configured, struct err *err)
+[[nodiscard]] static int refuse_choice(const struct child_state *s, const char *parameter,
+	const char *what, const char *configured, struct err *err)
 {
 	return err_field(err,
 		"parameters.%s: the node's configuration gives the children of %s %s %s",
@@ -300,7 +301,7 @@ static int refuse_choice(const struct child_state *s, const char *parameter, con
 }
 
 /* On a device whose VLAN is configured, the parameter vlan only repeats that. */
-static int check_configured_vlan(
+[[nodiscard]] static int check_configured_vlan(
 	const struct child_state *s, const struct device_config *config, struct err *err)
 {
 	const struct interface_options *options = config_interface(config);
@@ -317,7 +318,7 @@ static int check_configured_vlan(
 	return 0;
 }
 
-static int choose_type(
+[[nodiscard]] static int choose_type(
 	struct child_state *s, const struct device_config *config, struct err *err)
 {
 	static const enum child_type types[] = {[INTERFACE_MACVLAN] = CHILD_MACVLAN,
@@ -398,7 +399,7 @@ int child_check_options(
 }
 
 /* A state that cannot be read is refused by the manager. */
-static int check_parameters(
+[[nodiscard]] static int check_parameters(
 	const struct candidate *d, const struct device_config *config, struct err *err)
 {
 	const struct interface_options *i = config_interface(config);

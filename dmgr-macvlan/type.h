@@ -81,9 +81,10 @@ int64_t iface_count(const struct macvlan_iface *iface);
 /* Whether the parent is given by its name. */
 bool iface_names_parent(const struct macvlan_iface *iface);
 /* Sets type, mode, flag and VLAN as the claim has them, or else to their defaults. Returns as manager_fit() does. */
-int child_choose(struct child_state *s, const struct device_config *config, struct err *err);
+[[nodiscard]] int child_choose(
+	struct child_state *s, const struct device_config *config, struct err *err);
 /* Refuses parameters that a child of this type and mode cannot have. */
-int child_check_options(
+[[nodiscard]] int child_check_options(
 	const struct child_state *s, const struct device_config *config, struct err *err);
 
 extern const struct manager_type manager_macvlan;

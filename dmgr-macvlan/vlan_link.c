@@ -62,7 +62,7 @@ int vlan_link_get(
 
 /* In mode source the kernel does not take back the filter's verdict, in mode passthru a child changes the link below it, and
  * in the modes of layer 3 the node routes for the children. */
-static int check_mode(const struct child_state *s, struct err *err)
+[[nodiscard]] static int check_mode(const struct child_state *s, struct err *err)
 {
 	if (!s->mode.set || !(s->mode.v == MODE_SOURCE || s->mode.v == MODE_PASSTHRU ||
 				    s->mode.v > MODE_L2))
@@ -83,7 +83,7 @@ int vlan_link_check(struct nl *host, const struct link_list *links,
 }
 
 /* A network manager that creates its interface again would fail if ours had taken the VLAN meanwhile. */
-static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
+[[nodiscard]] static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
 	const struct child_state *s, struct err *err)
 {
 	cleanup_link_list struct link_list links = {};
@@ -118,7 +118,8 @@ static int create_vlan_link(struct macvlan *m, const struct link_info *parent,
 	return -1;
 }
 
-static int filter_received(struct nl *host, int ifindex, enum child_type type, struct err *err)
+[[nodiscard]] static int filter_received(
+	struct nl *host, int ifindex, enum child_type type, struct err *err)
 {
 	static const struct sock_filter all[] = {BPF_STMT(BPF_RET | BPF_K, UINT32_MAX)};
 	static const struct sock_filter multicast[] = {
@@ -134,7 +135,7 @@ static int filter_received(struct nl *host, int ifindex, enum child_type type, s
 }
 
 /* Drops frames from the VLAN interface's own MAC address. Only the node sends these, because each macvlan has another one. */
-static int filter_sent_beside_macvlans(
+[[nodiscard]] static int filter_sent_beside_macvlans(
 	struct nl *host, const struct link_info *link, struct err *err)
 {
 	uint8_t mac[LINK_MAC_SIZE / 3] = {};
@@ -157,7 +158,8 @@ static int filter_sent_beside_macvlans(
 /* Drops the node's multicast and broadcast frames, so that it finds no DHCP server and no router. The children
  * have the same MAC address as the node, so the filter looks at the packet type: the node's frames have
  * PACKET_HOST, and ipvlan_process_multicast() gives those of a child another type. */
-static int filter_sent_beside_ipvlans(struct nl *host, int ifindex, struct err *err)
+[[nodiscard]] static int filter_sent_beside_ipvlans(
+	struct nl *host, int ifindex, struct err *err)
 {
 	static const struct sock_filter program[] = {
 		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, offsetof(struct ethhdr, h_dest)),
@@ -171,7 +173,7 @@ static int filter_sent_beside_ipvlans(struct nl *host, int ifindex, struct err *
 	return nl_filter_sent(host, ifindex, program, ARRAY_SIZE(program), err);
 }
 
-static int set_filters(
+[[nodiscard]] static int set_filters(
 	struct nl *host, const struct link_info *link, enum child_type type, struct err *err)
 {
 	if (filter_received(host, link->ifindex, type, err) < 0)
@@ -182,7 +184,7 @@ static int set_filters(
 
 /* Fixes the VLAN interface's MAC address, which otherwise follows the parent's. After such a change, the node's DHCP
  * requests would pass until the filter is renewed. An ipvlan needs the parent's MAC address, and its filter ignores it. */
-static int keep_mac(
+[[nodiscard]] static int keep_mac(
 	struct nl *host, const struct link_info *link, enum child_type type, struct err *err)
 {
 	return type == CHILD_IPVLAN ? 0 : nl_link_set_mac(host, link->ifindex, link->mac, err);
@@ -199,7 +201,7 @@ static bool has_settings(const struct link_info *link, enum child_type type)
 }
 
 /* The link goes down and up with its parent. */
-static int complete_vlan_link(struct nl *host, const struct link_info *parent,
+[[nodiscard]] static int complete_vlan_link(struct nl *host, const struct link_info *parent,
 	struct link_info *link, enum child_type type, struct err *err)
 {
 	const unsigned no_arp = type == CHILD_IPVLAN ? 0 : IFF_NOARP;
@@ -260,7 +262,8 @@ static struct child *find_user(
 	return NULL;
 }
 
-static int tidy_vlan_link(struct macvlan *m, struct link_info *link, struct err *err)
+[[nodiscard]] static int tidy_vlan_link(
+	struct macvlan *m, struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {};
 	struct child *user;

@@ -9,6 +9,6 @@
 
 /* A socket that the kernel's reports come to. generic: a generic netlink socket. *ret: the family of ethtool.
  * If the kernel lacks that family, its id is 0, and no reports come. */
-int channels_open(struct nl *generic, struct nl_family *ret, struct err *err);
+[[nodiscard]] int channels_open(struct nl *generic, struct nl_family *ret, struct err *err);
 /* Reads all; returns whether there were any. */
 bool channels_drain(int fd);

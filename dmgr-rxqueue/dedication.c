@@ -39,7 +39,7 @@ static void lack(struct round *round, const struct adapter *a, struct err *err)
 }
 
 /* An interface that is down has no active queues. Its table stays until it is up, or no longer needed. */
-static int converge_rss(struct round *round, struct adapter *a, struct err *err)
+[[nodiscard]] static int converge_rss(struct round *round, struct adapter *a, struct err *err)
 {
 	struct rxqueue *r = round->r;
 	cleanup_queue_list struct queue_list queues = {};
@@ -58,7 +58,7 @@ static int converge_rss(struct round *round, struct adapter *a, struct err *err)
 	return rss_converge(&task, &a->next.rss, err) < 0 ? err_wrap(err, "RSS") : 0;
 }
 
-static int converge_split(struct round *round, struct adapter *a, struct err *err)
+[[nodiscard]] static int converge_split(struct round *round, struct adapter *a, struct err *err)
 {
 	const struct split_record *was = a->recorded->split;
 	const bool is_wanted = a->iface && a->iface->header_split.v;

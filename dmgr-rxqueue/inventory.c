@@ -73,9 +73,9 @@ const struct nic *inventory_nic(struct rxqueue *r, const struct manager_device *
 }
 
 /* Adds the last queues to reserved. One that a claim has stays in the capacity, because the scheduler subtracts it. */
-static int choose_queues(struct rxqueue *r, struct port *port, const struct link_info *link,
-	unsigned n, unsigned count, struct device_list *inventory, json_t *reserved,
-	struct err *err)
+[[nodiscard]] static int choose_queues(struct rxqueue *r, struct port *port,
+	const struct link_info *link, unsigned n, unsigned count, struct device_list *inventory,
+	json_t *reserved, struct err *err)
 {
 	cleanup_traffic struct traffic traffic = {};
 	struct err why;
@@ -117,8 +117,8 @@ static int choose_queues(struct rxqueue *r, struct port *port, const struct link
 }
 
 /* Adds its device to the inventory, unless no queue is left. */
-static int look(struct rxqueue *r, const struct rxqueue_iface *iface, struct port *ret_port,
-	struct device_list *inventory, struct err *err)
+[[nodiscard]] static int look(struct rxqueue *r, const struct rxqueue_iface *iface,
+	struct port *ret_port, struct device_list *inventory, struct err *err)
 {
 	struct device *device = &inventory->devices.v[inventory->devices.n];
 	cleanup_queue_list struct queue_list queues = {};

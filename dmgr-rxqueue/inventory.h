@@ -5,7 +5,7 @@
 
 #include "dmgr-rxqueue/rxqueue.h"
 
-int inventory_discover(void *ctx, struct device_list *ret, struct err *err);
+[[nodiscard]] int inventory_discover(void *ctx, struct device_list *ret, struct err *err);
 bool inventory_woken(void *ctx);
 
 /* What is behind the interface of a share; NULL: it is missing. */

@@ -29,7 +29,7 @@
 /* --- what has leased the queue ------------------------------------------------------------ */
 
 /* *ret: ifindex 0 if nothing has. */
-static int find_lease(struct rxqueue *r, const struct rxqueue_state *s, int ifindex,
+[[nodiscard]] static int find_lease(struct rxqueue *r, const struct rxqueue_state *s, int ifindex,
 	struct queue_lease *ret, struct err *err)
 {
 	cleanup_queue_list struct queue_list queues = {};
@@ -55,7 +55,7 @@ int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, 
 }
 
 /* Deletes the interface of a claim with rxQueue.netkit. If the adapter is gone, the device is looked up by name. */
-static int delete_netkit(struct rxqueue *r, const struct manager_device *d, const char *if_name,
+[[nodiscard]] static int delete_netkit(struct rxqueue *r, const struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
@@ -112,7 +112,7 @@ static void describe_pod_interface(
 }
 
 /* Fails while the adapter is down: the kernel then lists no leases, so a repeated attach would not find its own. */
-static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *ends, const char *name,
+[[nodiscard]] static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *ends, const char *name,
 	struct leasing *l, struct err *err)
 {
 	const struct netkit_place at = {ends->host, ends->pod_netns_fd, l->pod_id, name, l->lease};
@@ -134,7 +134,7 @@ static bool cannot_lease(const struct err *err)
 }
 
 /* 1: the pod's interface has the queue already. 2: it cannot have one; err says why. */
-static int lease(struct rxqueue *r, const struct manager_device *d, const char *if_name,
+[[nodiscard]] static int lease(struct rxqueue *r, const struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct leasing *l, struct err *err)
 {
 	const struct reservation *own = reservation_of_share(r, d);
@@ -168,7 +168,7 @@ static int lease(struct rxqueue *r, const struct manager_device *d, const char *
 }
 
 /* As lease(), but 2 only if the claim allows that, and the pod has not had a lease. With 0 and 1 err may have a note. */
-static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, const char *if_name,
+[[nodiscard]] static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct leasing *l, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
@@ -190,7 +190,7 @@ static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, c
 	return rc == 2 && (l->has_ended || needs_lease) ? -1 : rc;
 }
 
-static int attach(struct rxqueue *r, const struct manager_device *d, const struct device_attach *a,
+[[nodiscard]] static int attach(struct rxqueue *r, const struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct leasing *l, struct device_attach_result *ret, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
@@ -275,7 +275,7 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 
 /* --- the end of the sandbox --------------------------------------------------------------- */
 
-static int leave_sandbox(struct rxqueue *r, const struct manager_device *d, struct err *err)
+[[nodiscard]] static int leave_sandbox(struct rxqueue *r, const struct manager_device *d, struct err *err)
 {
 	struct reservation *own = reservation_of_share(r, d);
 

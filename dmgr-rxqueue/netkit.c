@@ -21,7 +21,8 @@ static bool is_leased_to_pod(const struct netkit_place *at, const struct queue_l
 	return lease->ifindex && lease->netns_id == at->netns_id;
 }
 
-static int netkit_find(const struct netkit_place *at, struct link_info *ret, struct err *err)
+[[nodiscard]] static int netkit_find(
+	const struct netkit_place *at, struct link_info *ret, struct err *err)
 {
 	int rc;
 

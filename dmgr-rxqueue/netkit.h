@@ -14,9 +14,9 @@ struct netkit_place {
 
 /* Finds the device, or creates it for an adapter with so many queues. Returns 1 if it was created. ERR_CONFLICT: another
  * kind of link has the name. Call link_info_fini() for *ret, also after a failure. */
-int netkit_ensure(const struct netkit_place *at, unsigned n_queues, struct link_info *ret,
-	struct err *err);
+[[nodiscard]] int netkit_ensure(const struct netkit_place *at, unsigned n_queues,
+	struct link_info *ret, struct err *err);
 /* Deletes the device, which ends all its leases. queues: those of the adapter; a device that has leased only other queues
  * stays. Returns 1 if a device was deleted. */
-int netkit_delete(
+[[nodiscard]] int netkit_delete(
 	const struct netkit_place *at, const struct queue_list *queues, struct err *err);

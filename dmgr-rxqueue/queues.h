@@ -37,14 +37,14 @@ struct queue_list {
 	unsigned n;
 };
 
-int queues_open(struct queues *q, struct err *err);
-int queues_find_family(struct queues *q, struct err *err); /* a part of it, for tests */
+[[nodiscard]] int queues_open(struct queues *q, struct err *err);
+[[nodiscard]] int queues_find_family(struct queues *q, struct err *err); /* a part of it, for tests */
 /* *ret is zeroed. An interface that is down has none. */
-int queues_list(struct queues *q, int ifindex, struct queue_list *ret, struct err *err);
+[[nodiscard]] int queues_list(struct queues *q, int ifindex, struct queue_list *ret, struct err *err);
 void queue_list_fini(struct queue_list *list);
 #define cleanup_queue_list __attribute__((cleanup(queue_list_fini)))
 
 /* Leases a queue of the host's interface to the one with lease->ifindex in the namespace of the socket pod, where
  * the host has the number host_id, and sets lease->queue. The lease ends with that interface, not before. */
-int queues_lease(const struct queues *q, struct nl *pod, int host_id, int ifindex, unsigned queue,
+[[nodiscard]] int queues_lease(const struct queues *q, struct nl *pod, int host_id, int ifindex, unsigned queue,
 	struct queue_lease *lease, struct err *err);

@@ -18,7 +18,7 @@ static bool may_be_renamed(const void *reservation, const struct link_info *link
 	return strcmp(link->mac, v->mac) == 0 && link->rx_queues > 1;
 }
 
-static int find_by_mac(
+[[nodiscard]] static int find_by_mac(
 	struct nl *nl, const struct reservation *v, struct link_info *ret, struct err *err)
 {
 	cleanup_link_list struct link_list links = {};

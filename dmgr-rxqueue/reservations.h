@@ -18,10 +18,10 @@ struct reservation *reservation_add(
 void reservation_drop(struct rxqueue *r, struct reservation *v);
 
 /* Reads the interface of a share, which may have been renamed or created again. *ret is zeroed. ERR_NOT_FOUND: it is missing. */
-int share_find_link(struct rxqueue *r, const struct manager_device *d, struct link_info *ret,
-	struct err *err);
+[[nodiscard]] int share_find_link(struct rxqueue *r, const struct manager_device *d,
+	struct link_info *ret, struct err *err);
 /* The same for a reservation; it sets v->ifindex. */
-int reservation_find_link(
+[[nodiscard]] int reservation_find_link(
 	struct rxqueue *r, struct reservation *v, struct link_info *ret, struct err *err);
 /* Sets ifindex of all. Returns false if one could not be read; it keeps its index. */
 bool reservations_locate(struct rxqueue *r);

@@ -15,8 +15,8 @@
 LIST_TYPE(table, uint32_t);
 #define cleanup_table __attribute__((cleanup(table_fini)))
 
-static int table_read(struct nl *nl, const char *if_name, uint32_t context, struct table *ret,
-	struct err *err)
+[[nodiscard]] static int table_read(struct nl *nl, const char *if_name, uint32_t context,
+	struct table *ret, struct err *err)
 {
 	const int n = ethtool_rss_read_table(nl, if_name, context, &ret->v, err);
 
@@ -85,7 +85,7 @@ static bool take_out(const struct rss_task *task, struct table *t)
 }
 
 /* EINVAL: the table names a queue that the adapter no longer has. */
-static int restore(const struct rss_task *task, unsigned size, struct err *err)
+[[nodiscard]] static int restore(const struct rss_task *task, unsigned size, struct err *err)
 {
 	cleanup_table struct table was = table_of(task->recorded->table, size, task->n_queues);
 

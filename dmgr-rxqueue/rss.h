@@ -18,11 +18,12 @@ struct rss_task {
 
 /* Brings the table one step nearer. It is changed only if task->recorded allows to undo that; otherwise *ret is what must be
  * recorded first. *ret is always what the record is to have next, the caller's; NULL: nothing. */
-int rss_converge(const struct rss_task *task, struct rss_record **ret, struct err *err);
+[[nodiscard]] int rss_converge(
+	const struct rss_task *task, struct rss_record **ret, struct err *err);
 
 /* The caller's; NULL for NULL. */
 struct rss_record *rss_record_copy(const struct rss_record *r);
 
 /* Adds the queues that the table of this RSS context names. Returns 0 if the driver shows no table, else 1. */
-int rss_named(struct nl *nl, const char *if_name, uint32_t context, struct queue_set *ret,
-	struct err *err);
+[[nodiscard]] int rss_named(struct nl *nl, const char *if_name, uint32_t context,
+	struct queue_set *ret, struct err *err);

@@ -116,12 +116,12 @@ static bool get_flow(const struct ethtool_rx_flow_spec *spec, struct flow *ret)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-static int read_failed(struct err *err)
+[[nodiscard]] static int read_failed(struct err *err)
 {
 	return err_errno(err, errno, "reading its n-tuple rules");
 }
 
-static int feature_is_on(struct nl *nl, const char *if_name, struct err *err)
+[[nodiscard]] static int feature_is_on(struct nl *nl, const char *if_name, struct err *err)
 {
 	struct ethtool_value flags = {.cmd = ETHTOOL_GFLAGS};
 
@@ -132,7 +132,7 @@ static int feature_is_on(struct nl *nl, const char *if_name, struct err *err)
 
 /* Returns 0 if the driver has no rules. That is EOPNOTSUPP, or EINVAL of an adapter without the feature
  * (mlx4_en_get_rxnfc()). */
-static int count_rules(
+[[nodiscard]] static int count_rules(
 	struct nl *nl, const char *if_name, struct ethtool_rxnfc *ret, struct err *err)
 {
 	*ret = (struct ethtool_rxnfc){.cmd = ETHTOOL_GRXCLSRLCNT};
@@ -161,7 +161,7 @@ int rules_are_on(struct nl *nl, const char *if_name, struct err *err)
 
 /* Appends it. 0: there is none in this location, which is ENOENT for mlx5e_ethtool_get_flow(), and EINVAL for the other
  * drivers. bnxt_grxclsrule() also answers so for a rule of a protocol that it cannot describe. */
-static int read_rule(struct rules *rules, uint32_t location, struct err *err)
+[[nodiscard]] static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 {
 	struct ethtool_rxnfc request = {.cmd = ETHTOOL_GRXCLSRULE, .fs.location = location};
 	struct rule rule = {.location = location, .queue = RULE_NO_QUEUE};
@@ -182,7 +182,8 @@ static int read_rule(struct rules *rules, uint32_t location, struct err *err)
 
 /* Asks for exactly the counted number, as ethtool(8) does. With room for more, mlx5e_ethtool_get_all_flows() fails, and
  * gve_get_flow_rule_ids() does not report how much of it is used. */
-static int list_rules(struct rules *rules, const struct ethtool_rxnfc *count, struct err *err)
+[[nodiscard]] static int list_rules(
+	struct rules *rules, const struct ethtool_rxnfc *count, struct err *err)
 {
 	const uint32_t room = MIN(count->rule_cnt, MAX_RULES);
 	cleanup_free struct ethtool_rxnfc *all =
@@ -260,7 +261,7 @@ static bool find_location(const struct rules *rules, uint32_t *ret)
 	return back < rules->size;
 }
 
-static int is_full(const struct rules *rules, struct err *err)
+[[nodiscard]] static int is_full(const struct rules *rules, struct err *err)
 {
 	return err_set(err, ERR_CONFLICT,
 		"the table of n-tuple rules is full with %zu rule%s: `ethtool -n %s` shows them",

@@ -46,10 +46,13 @@ void rules_fini(struct rules *rules);
 #define cleanup_rules __attribute__((cleanup(rules_fini)))
 
 /* Returns 1 if the adapter takes rules now, 0 if not, -1 if that cannot be read. Unless it is 1, err says why. */
-int rules_are_on(struct nl *nl, const char *if_name, struct err *err);
+[[nodiscard]] int rules_are_on(struct nl *nl, const char *if_name, struct err *err);
 /* *ret is zeroed. An adapter without rules has none. Both arguments are borrowed. */
-int rules_read(struct nl *nl, const char *if_name, struct rules *ret, struct err *err);
+[[nodiscard]] int rules_read(
+	struct nl *nl, const char *if_name, struct rules *ret, struct err *err);
 /* Adds one to the adapter, in a free location, and at the end of the list. */
-int rules_add(struct rules *rules, const struct flow *flow, uint32_t queue, struct err *err);
+[[nodiscard]] int rules_add(
+	struct rules *rules, const struct flow *flow, uint32_t queue, struct err *err);
 /* From the adapter; the list stays. */
-int rules_delete(const struct rules *rules, const struct rule *rule, struct err *err);
+[[nodiscard]] int rules_delete(
+	const struct rules *rules, const struct rule *rule, struct err *err);

@@ -74,7 +74,7 @@ static void rss_record_free(struct rss_record *record)
 	free(record);
 }
 
-static int converge(struct selftest *t, const struct queue_set *apart,
+[[nodiscard]] static int converge(struct selftest *t, const struct queue_set *apart,
 	struct rss_record **record, struct err *err)
 {
 	int rc = 0;
@@ -137,7 +137,7 @@ static enum verdict check_rss(
 /* --- rules -------------------------------------------------------------------------------- */
 
 /* Whether the adapter lists the rule in this location. */
-static int is_listed(
+[[nodiscard]] static int is_listed(
 	struct selftest *t, const struct flow *flow, uint32_t location, struct err *err)
 {
 	cleanup_rules struct rules rules = {};
@@ -291,7 +291,7 @@ static int run_checks(struct selftest *t)
 	return selftest_report_end(&report);
 }
 
-static int selftest_open(struct selftest *t, const char *if_name, struct err *err)
+[[nodiscard]] static int selftest_open(struct selftest *t, const char *if_name, struct err *err)
 {
 	if (geteuid() != 0)
 		return err_set(err, ERR_INVALID, "it changes the adapter, which needs root");

@@ -25,7 +25,7 @@
 
 /* --- the process -------------------------------------------------------------------------- */
 
-static int open_all(void *ctx, const char *sysfs_root, struct err *err)
+[[nodiscard]] static int open_all(void *ctx, const char *sysfs_root, struct err *err)
 {
 	struct rxqueue *r = ctx;
 
@@ -49,7 +49,7 @@ static void forget(void *ctx)
 		reservation_drop(r, &r->reservations.v[r->reservations.n - 1]);
 }
 
-static int configure(void *ctx, const void *config, struct err *err UNUSED)
+[[nodiscard]] static int configure(void *ctx, const void *config, struct err *err UNUSED)
 {
 	struct rxqueue *r = ctx;
 	const struct rxqueue_config *given = config;
@@ -75,7 +75,7 @@ void rxqueue_fini(struct rxqueue *r)
 
 /* --- shares ------------------------------------------------------------------------------- */
 
-static int check_share(const struct manager_device *d, struct err *err)
+[[nodiscard]] static int check_share(const struct manager_device *d, struct err *err)
 {
 	const char *capacity = strmap_get(&d->alloc->consumed_capacity, RXQUEUE_CAPACITY);
 
@@ -98,7 +98,7 @@ static const char *pod_if_name(const struct manager_device *d)
 }
 
 /* The share's queue, or the first that is free. */
-static int choose(struct rxqueue *r, const struct manager_device *d, const struct link_info *link,
+[[nodiscard]] static int choose(struct rxqueue *r, const struct manager_device *d, const struct link_info *link,
 	unsigned *ret, struct err *err)
 {
 	const struct reservation *own = reservation_of_share(r, d);
@@ -129,7 +129,7 @@ static int choose(struct rxqueue *r, const struct manager_device *d, const struc
 		why.kind != ERR_NONE ? ": one is free, but " : "", why.message);
 }
 
-static int prepare(struct rxqueue *r, struct manager_device *d, unsigned queue, struct device *ret,
+[[nodiscard]] static int prepare(struct rxqueue *r, struct manager_device *d, unsigned queue, struct device *ret,
 	struct err *err)
 {
 	struct rxqueue_state s = *(const struct rxqueue_state *)d->state;
@@ -149,7 +149,7 @@ static int prepare(struct rxqueue *r, struct manager_device *d, unsigned queue, 
 	return 0;
 }
 
-static int check_zero_copy(struct rxqueue *r, const struct manager_device *d,
+[[nodiscard]] static int check_zero_copy(struct rxqueue *r, const struct manager_device *d,
 	const struct link_info *link, struct err *err)
 {
 	if (!config_queue(d->alloc->config)->require_zero_copy.v || zero_copy_check(r, link, NULL, err) == 0)
@@ -158,14 +158,14 @@ static int check_zero_copy(struct rxqueue *r, const struct manager_device *d,
 }
 
 /* Whether the kernel has netkit, and whether the driver leases queues, only the attach can find out. */
-static int check_netkit(const struct rxqueue *r, const struct manager_device *d, struct err *err)
+[[nodiscard]] static int check_netkit(const struct rxqueue *r, const struct manager_device *d, struct err *err)
 {
 	if (!config_queue(d->alloc->config)->netkit.v || r->queues.can_lease)
 		return 0;
 	return err_set(err, ERR_INVALID, "rxQueue.netkit: " NO_LEASES);
 }
 
-static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+[[nodiscard]] static int setup(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 	unsigned queue = 0;
@@ -178,7 +178,7 @@ static int setup(void *ctx, struct manager_device *d, struct device *ret, struct
 }
 
 /* The share keeps its queue: changes nothing in the kernel. */
-static int recover(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+[[nodiscard]] static int recover(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
 
@@ -197,7 +197,7 @@ static int recover(void *ctx, struct manager_device *d, struct device *ret, stru
 	return prepare(ctx, d, (unsigned)s->queue.v, ret, err);
 }
 
-static int restore(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+[[nodiscard]] static int restore(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
 
@@ -207,7 +207,7 @@ static int restore(void *ctx, struct manager_device *d, struct device *ret, stru
 	return 0;
 }
 
-static int free_share(void *ctx, struct manager_device *d, struct err *err)
+[[nodiscard]] static int free_share(void *ctx, struct manager_device *d, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
 	struct reservation *own = reservation_of_share(ctx, d);

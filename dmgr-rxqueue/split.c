@@ -54,7 +54,7 @@ int split_read(const struct ethtool_link *link, struct split_record *ret, struct
 	return 0;
 }
 
-static int can_turn_gro_on(const struct ethtool_link *link, struct err *err)
+[[nodiscard]] static int can_turn_gro_on(const struct ethtool_link *link, struct err *err)
 {
 	struct ethtool_bits features;
 	const struct ethtool_bit *gro;
@@ -65,7 +65,7 @@ static int can_turn_gro_on(const struct ethtool_link *link, struct err *err)
 	return gro && gro->can_change && !gro->is_on;
 }
 
-static int set_gro(const struct ethtool_link *link, bool on, struct err *err)
+[[nodiscard]] static int set_gro(const struct ethtool_link *link, bool on, struct err *err)
 {
 	struct ethtool_bits features;
 
@@ -75,7 +75,7 @@ static int set_gro(const struct ethtool_link *link, bool on, struct err *err)
 	return ethtool_set_bits(link, &features, err);
 }
 
-static int set_on(const struct ethtool_link *link, const struct split_record *was,
+[[nodiscard]] static int set_on(const struct ethtool_link *link, const struct split_record *was,
 	uint32_t threshold, struct err *err)
 {
 	struct ethtool_number v[N_NUMBERS];

@@ -7,11 +7,12 @@
 #include "dmgr-rxqueue/record.h"
 
 /* Returns 1 if the driver lets it be set, 0 if not, -1 if it does not answer now. Changes nothing. */
-int split_is_supported(const struct ethtool_link *link, struct err *err);
-int split_read(const struct ethtool_link *link, struct split_record *ret, struct err *err);
+[[nodiscard]] int split_is_supported(const struct ethtool_link *link, struct err *err);
+[[nodiscard]] int split_read(
+	const struct ethtool_link *link, struct split_record *ret, struct err *err);
 /* Changes nothing if it is so already. was: as split_read() returned it. Returns 1 if more must be changed than *was allowed to
  * undo: record the new *was, and call again. */
-int split_turn_on(const struct ethtool_link *link, struct split_record *was, uint32_t threshold,
-	struct err *err);
-int split_restore(
+[[nodiscard]] int split_turn_on(const struct ethtool_link *link, struct split_record *was,
+	uint32_t threshold, struct err *err);
+[[nodiscard]] int split_restore(
 	const struct ethtool_link *link, const struct split_record *was, struct err *err);

@@ -16,7 +16,7 @@ static bool is_reserved(const struct rxqueue_state *s, int64_t queue)
 }
 
 /* After a boot the state comes from the claim's status, which users may be able to change. */
-static int check_state_fields(const void *rec, struct err *err)
+[[nodiscard]] static int check_state_fields(const void *rec, struct err *err)
 {
 	const struct rxqueue_state *s = rec;
 

@@ -34,6 +34,6 @@ struct nic {
 };
 
 /* As manager_ops.check_state. */
-int rxqueue_check_state(const void *state, const char *device, struct err *err);
+[[nodiscard]] int rxqueue_check_state(const void *state, const char *device, struct err *err);
 /* nic is NULL if the interface is missing; its attributes are then, too. */
 void rxqueue_make_device(const struct rxqueue_state *s, const struct nic *nic, struct device *ret);

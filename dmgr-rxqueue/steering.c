@@ -75,7 +75,7 @@ bool steering_is_complete(const struct rules *rules, const struct flows *flows, 
 }
 
 /* Deletes the rules of these flows from the adapter and the list, except those of kept. */
-static int delete_rules(struct rules *rules, const struct flows *flows,
+[[nodiscard]] static int delete_rules(struct rules *rules, const struct flows *flows,
 	const struct flows *kept, uint32_t queue, struct err *err)
 {
 	for (size_t i = rules->n; i-- > 0;) {
@@ -89,7 +89,7 @@ static int delete_rules(struct rules *rules, const struct flows *flows,
 	return 0;
 }
 
-static int add_one(
+[[nodiscard]] static int add_one(
 	struct rules *rules, const struct flow *flow, uint32_t queue, struct err *err)
 {
 	if (has_rule(rules, flow, queue))

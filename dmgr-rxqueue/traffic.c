@@ -17,7 +17,7 @@ static const struct rss_context *find_context(const struct traffic *t, uint32_t 
 	return NULL;
 }
 
-static int add_context(struct traffic *t, uint32_t id, struct err *err)
+[[nodiscard]] static int add_context(struct traffic *t, uint32_t id, struct err *err)
 {
 	struct rss_context context = {.id = id};
 	const int rc = rss_named(t->rules.nl, t->rules.if_name, id, &context.entries, err);
@@ -44,7 +44,7 @@ int traffic_read(struct nl *nl, const char *if_name, struct traffic *ret, struct
 	return 0;
 }
 
-static int check_rule(
+[[nodiscard]] static int check_rule(
 	const struct traffic *t, const struct rule *rule, unsigned queue, struct err *err)
 {
 	const char *name = t->rules.if_name;

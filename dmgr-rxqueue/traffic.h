@@ -14,9 +14,10 @@ struct traffic {
 	size_t n_contexts;
 };
 /* *ret is zeroed. nl and if_name are borrowed. */
-int traffic_read(struct nl *nl, const char *if_name, struct traffic *ret, struct err *err);
+[[nodiscard]] int traffic_read(
+	struct nl *nl, const char *if_name, struct traffic *ret, struct err *err);
 /* Fails, with the remedy, if this queue gets other packets than those of own, which may be NULL. */
-int traffic_check(
+[[nodiscard]] int traffic_check(
 	const struct traffic *t, unsigned queue, const struct flows *own, struct err *err);
 void traffic_fini(struct traffic *t);
 #define cleanup_traffic __attribute__((cleanup(traffic_fini)))

@@ -6,7 +6,7 @@
 #define MAX_IFACES 1024
 #define MAX_QUEUES 4095 /* one stays of the 4096 that rtnl_create_link() allows a link */
 
-static int check_iface(const void *rec, struct err *err)
+[[nodiscard]] static int check_iface(const void *rec, struct err *err)
 {
 	const struct rxqueue_iface *iface = rec;
 
@@ -29,7 +29,7 @@ static RECORD(rec_rxqueue_iface, struct rxqueue_iface, "an interface",
 		"Packets with fewer bytes are not split (`hds-thresh`). The default is 0, which io_uring "
 		"needs."));
 
-static int check_config(const void *rec, struct err *err)
+[[nodiscard]] static int check_config(const void *rec, struct err *err)
 {
 	const struct rxqueue_config *c = rec;
 

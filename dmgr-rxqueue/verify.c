@@ -29,7 +29,7 @@ static void adapter_now_fini(struct adapter_now *a)
 }
 #define cleanup_adapter_now __attribute__((cleanup(adapter_now_fini)))
 
-static int adapter_now_read(
+[[nodiscard]] static int adapter_now_read(
 	struct rxqueue *r, struct reservation *v, struct adapter_now *ret, struct err *err)
 {
 	if (reservation_find_link(r, v, &ret->link, err) < 0)
@@ -41,7 +41,7 @@ static int adapter_now_read(
 	return traffic_read(&r->host.nl, ret->link.name, &ret->traffic, err);
 }
 
-static int explain_missing_rule(
+[[nodiscard]] static int explain_missing_rule(
 	struct rxqueue *r, const char *if_name, struct device_verdict *ret, struct err *err)
 {
 	const int rc = rules_are_on(&r->host.nl, if_name, err);
@@ -63,7 +63,7 @@ static void explain_ended_lease(
 			if_name, v->queue, v->has_netkit ? "" : "; delete the pod");
 }
 
-static int judge_reservation(struct rxqueue *r, const struct reservation *v,
+[[nodiscard]] static int judge_reservation(struct rxqueue *r, const struct reservation *v,
 	const struct adapter_now *a, struct device_verdict *ret, struct err *err)
 {
 	const bool has_lease = v->queue < a->queues.n && a->queues.leases[v->queue].ifindex;

@@ -6,7 +6,7 @@
 #include "dmgr-rxqueue/rxqueue.h"
 
 /* As manager_ops.verify. */
-int rxqueue_verify(
+[[nodiscard]] int rxqueue_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
 /* For an inventory: adds the devices of which a share lacks something to the suspects. Returns whether it must be called again
  * without a report of the kernel. */

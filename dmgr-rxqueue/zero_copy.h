@@ -17,8 +17,8 @@ bool headers_are_split(struct rxqueue *r, const struct link_info *link);
 bool zero_copy_is_wanted(
 	const struct rxqueue *r, const struct manager_device *d, const struct link_info *link);
 /* Fails with all that is missing on the adapter. no_lease: why the pod has no lease, or NULL. */
-int zero_copy_check(
+[[nodiscard]] int zero_copy_check(
 	struct rxqueue *r, const struct link_info *link, const char *no_lease, struct err *err);
 /* Fails with the reason if a pod cannot receive by io_uring although the adapter is ready. netns_id: the host's number
  * for the pod's namespace. */
-int zero_copy_check_pod(struct rxqueue *r, int netns_id, struct err *err);
+[[nodiscard]] int zero_copy_check_pod(struct rxqueue *r, int netns_id, struct err *err);

@@ -75,7 +75,8 @@ struct selftest {
 /* --- the function ------------------------------------------------------------------------- */
 
 /* Chooses the last function that has a link and that the node does not use. */
-static int choose_function(struct selftest *t, const struct pci_pf *pf, struct err *err)
+[[nodiscard]] static int choose_function(
+	struct selftest *t, const struct pci_pf *pf, struct err *err)
 {
 	cleanup_uppers struct uppers uppers = {};
 	struct nl *host = &t->s.host.nl;
@@ -105,7 +106,7 @@ static int choose_function(struct selftest *t, const struct pci_pf *pf, struct e
 		pf->addr);
 }
 
-static int check_port_is_up(
+[[nodiscard]] static int check_port_is_up(
 	struct selftest *t, const char *if_name, struct pci_pf *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
@@ -131,7 +132,7 @@ static void close_pod(struct selftest *t)
 }
 
 /* Creates the namespace that stands for the pod's. It ends with close_pod(). */
-static int open_pod(struct selftest *t, bool has_rdma, struct err *err)
+[[nodiscard]] static int open_pod(struct selftest *t, bool has_rdma, struct err *err)
 {
 	int rc;
 
@@ -147,7 +148,7 @@ static int open_pod(struct selftest *t, bool has_rdma, struct err *err)
 	return rc;
 }
 
-static int open_host(struct selftest *t, struct err *err)
+[[nodiscard]] static int open_host(struct selftest *t, struct err *err)
 {
 	struct manager_host *host = &t->s.host;
 
@@ -168,7 +169,7 @@ static int open_host(struct selftest *t, struct err *err)
 	return nl_init(&host->nl, -1, err) < 0 ? -1 : nl_init_generic(&host->generic, -1, err);
 }
 
-static int selftest_open(struct selftest *t, const char *if_name, struct err *err)
+[[nodiscard]] static int selftest_open(struct selftest *t, const char *if_name, struct err *err)
 {
 	struct pci_pf pf;
 	int rc;
@@ -198,7 +199,7 @@ static void selftest_close(struct selftest *t)
 /* --- before and after --------------------------------------------------------------------- */
 
 /* Describes port and link, one setting a line. A port that shows no address may learn that of its link at any time. */
-static int describe(struct selftest *t, struct strlist *ret, struct err *err)
+[[nodiscard]] static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 	struct link_origin origin = {};
@@ -232,7 +233,8 @@ static int describe(struct selftest *t, struct strlist *ret, struct err *err)
 	return rc;
 }
 
-static int check_as_before(struct selftest *t, const struct strlist *before, struct err *err)
+[[nodiscard]] static int check_as_before(
+	struct selftest *t, const struct strlist *before, struct err *err)
 {
 	cleanup_strlist struct strlist after = {};
 	int rc = describe(t, &after, err);
@@ -263,7 +265,7 @@ static void keep_device(struct device_alloc *a, struct device *next)
 	*a->device = *next;
 }
 
-static int advance(
+[[nodiscard]] static int advance(
 	struct selftest *t, struct device_alloc *a, manager_device_op *op, struct err *err)
 {
 	struct device next = {};
@@ -275,7 +277,7 @@ static int advance(
 }
 
 /* librdmacm uses no device whose GUID is 0. */
-static int check_guid(struct selftest *t, struct err *err)
+[[nodiscard]] static int check_guid(struct selftest *t, struct err *err)
 {
 	cleanup_free char *path = NULL;
 	char guid[VF_GUID_SIZE];
@@ -293,7 +295,7 @@ static int check_guid(struct selftest *t, struct err *err)
 	return 0;
 }
 
-static int give_rdma(
+[[nodiscard]] static int give_rdma(
 	struct selftest *t, struct device_alloc *a, struct manager_device *d, struct err *err)
 {
 	const struct link_address address = {.local = ip_prefix_from(POD_ADDRESS)};
@@ -326,7 +328,7 @@ static int give_rdma(
 	return rc;
 }
 
-static int attach(struct selftest *t, struct manager_device *d,
+[[nodiscard]] static int attach(struct selftest *t, struct manager_device *d,
 	const struct device_attach *request, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
@@ -345,7 +347,8 @@ static int attach(struct selftest *t, struct manager_device *d,
 }
 
 /* Returns MANAGER_UNFINISHED if it must be called again. */
-static int try_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
+[[nodiscard]] static int try_step(
+	struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
 {
 	const struct device_attach request = {
 		.allocation = a, .if_name = (char[]){POD_IF_NAME}, .is_repeated = {true, true}};
@@ -371,7 +374,8 @@ static int try_step(struct selftest *t, struct device_alloc *a, enum step step, 
 	return rc < 0 && a->config->rdma.v && err->kind == ERR_BUSY ? MANAGER_UNFINISHED : rc;
 }
 
-static int run_step(struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
+[[nodiscard]] static int run_step(
+	struct selftest *t, struct device_alloc *a, enum step step, struct err *err)
 {
 	const struct timespec pause = {.tv_nsec = PAUSE_MS * 1000L * 1000};
 	const uint64_t end_ms = now_ms() + STEP_MS;
@@ -387,7 +391,7 @@ static int run_step(struct selftest *t, struct device_alloc *a, enum step step, 
 
 /* After a failure the later steps still run, because they return the function. Returns 1 if the prepare has refused the
  * parameters; err has the reason, or the first failure. */
-static int run_claim(
+[[nodiscard]] static int run_claim(
 	struct selftest *t, struct device_alloc *a, struct buf *times, struct err *err)
 {
 	int rc = 0;
@@ -418,7 +422,7 @@ static int run_claim(
 }
 
 /* As run_claim(). */
-static int run_check(
+[[nodiscard]] static int run_check(
 	struct selftest *t, const struct check *check, struct buf *times, struct err *err)
 {
 	json_auto_t *parameters = json_loads(check->parameters, 0, NULL);

@@ -42,7 +42,7 @@ static bool is_same_path(const char *a, const char *b)
 }
 
 /* A privileged process opens no path that another one names: it is only compared. */
-static int check_root(const struct sriov *s, const struct sriov_config *c, struct err *err)
+[[nodiscard]] static int check_root(const struct sriov *s, const struct sriov_config *c, struct err *err)
 {
 	if (!c->sysfs_root || is_same_path(c->sysfs_root, s->sysfs_root))
 		return 0;
@@ -127,7 +127,7 @@ static bool uplink(void *ctx, const struct manager_device *d, char out[static IF
 	return *out != '\0';
 }
 
-static int restore_function(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
+[[nodiscard]] static int restore_function(void *ctx, struct manager_device *d, struct device *ret, struct err *err)
 {
 	struct sriov *s = ctx;
 
@@ -137,7 +137,7 @@ static int restore_function(void *ctx, struct manager_device *d, struct device *
 }
 
 /* A veth shows nothing of the adapter's driver, and has another kind of address than InfiniBand. */
-static int stand_in(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err)
+[[nodiscard]] static int stand_in(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err)
 {
 	const struct rec_int mtu = config_interface(d->alloc->config)->mtu;
 	cleanup_link_info struct link_info link = {}, veth = {};

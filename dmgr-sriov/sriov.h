@@ -9,6 +9,6 @@
 extern const struct manager_ops sriov_ops;
 
 /* common/manager/manager.h describes the first two. */
-int sriov_open(void *ctx, const char *sysfs_root, struct err *err);
-int sriov_configure(void *ctx, const void *config, struct err *err);
+[[nodiscard]] int sriov_open(void *ctx, const char *sysfs_root, struct err *err);
+[[nodiscard]] int sriov_configure(void *ctx, const void *config, struct err *err);
 void sriov_close(struct sriov *s);

@@ -10,14 +10,14 @@
 
 #define MAX_IFACES 1024
 
-static int check_absolute(const char *text, struct err *err)
+[[nodiscard]] static int check_absolute(const char *text, struct err *err)
 {
 	if (*text == '/' || *text == '\0')
 		return 0;
 	return err_set(err, ERR_INVALID, "\"%.64s\" is not an absolute path", text);
 }
 
-static int check_nic(const char *text, struct err *err)
+[[nodiscard]] static int check_nic(const char *text, struct err *err)
 {
 	if (*text && !strpbrk(text, " \t\n/"))
 		return 0;
@@ -99,7 +99,7 @@ static enum device_kind kind_of(const struct device *device, const struct device
  * function. Two kinds of bonds need no trust: one that takes the address of its active member, and one
  * whose members all have the claim's hardwareAddr, which is set at their ports before.
  */
-static int check_bond(const struct device_config *c, const char *subject, struct err *err)
+[[nodiscard]] static int check_bond(const struct device_config *c, const char *subject, struct err *err)
 {
 	const enum bond_mode mode = bond_mode(c->bond);
 
@@ -124,7 +124,7 @@ static int check_bond(const struct device_config *c, const char *subject, struct
 		mode == BOND_ACTIVE_BACKUP ? "failOverMac" : "mode", subject);
 }
 
-static int check_parameters(const struct candidate *d, const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_parameters(const struct candidate *d, const struct device_config *c, struct err *err)
 {
 	if (c->bond && c->rdma.v)
 		return err_field(err,

@@ -23,7 +23,7 @@
 #define BACKLOG  16   /* the kubelet has a few connections */
 #define DIR_MODE 0750 /* as the kubelet makes them */
 
-static int bind_at(const char *path, struct err *err)
+[[nodiscard]] static int bind_at(const char *path, struct err *err)
 {
 	cleanup_close int fd = -1, to_other = -1;
 	struct sockaddr_un address;

@@ -18,7 +18,7 @@ struct bound_socket {
 /* A listening socket, mode 0660, of this process's user and group. One whose process has ended
  * is replaced; ERR_CONFLICT: a process serves it, or it is no socket. Returns the descriptor or
  * -1. */
-int bound_socket_make(struct bound_socket *s, struct err *err);
+[[nodiscard]] int bound_socket_make(struct bound_socket *s, struct err *err);
 /* Whether the path still has the file that was made here. */
 bool bound_socket_is_there(const struct bound_socket *s);
 /* Removes the file, if it still is the one that was made here: another instance may have put
@@ -27,4 +27,4 @@ void bound_socket_remove(const struct bound_socket *s);
 
 /* Makes the directories of both sockets. The kubelet's own must be there, or it is the wrong
  * one; what is below may be ours to make when the kubelet has never run yet. */
-int bind_make_dirs(const char *kubelet_dir, const char *driver, struct err *err);
+[[nodiscard]] int bind_make_dirs(const char *kubelet_dir, const char *driver, struct err *err);

@@ -39,7 +39,7 @@ char *cdi_multus_id(const char *driver, const char *device_id)
 	return xasprintf("%s/" CDI_CLASS "=%s", driver, device_id);
 }
 
-static int open_dir(const struct cdi *cdi, struct err *err)
+[[nodiscard]] static int open_dir(const struct cdi *cdi, struct err *err)
 {
 	int fd = open(cdi->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -221,7 +221,7 @@ static bool is_leftover(const char *entry, const char *prefix)
 	       file_is_temporary(entry, SUFFIX);
 }
 
-static int remove_matching(int dir, bool (*matches)(const char *entry, const char *prefix),
+[[nodiscard]] static int remove_matching(int dir, bool (*matches)(const char *entry, const char *prefix),
 	const char *prefix, struct err *err)
 {
 	cleanup_strlist struct strlist entries = {};
@@ -235,7 +235,7 @@ static int remove_matching(int dir, bool (*matches)(const char *entry, const cha
 }
 
 /* 1: at least one was missing. */
-static int remove_named(const struct cdi *cdi, int dir, const char *claim_uid,
+[[nodiscard]] static int remove_named(const struct cdi *cdi, int dir, const char *claim_uid,
 	const struct strlist *requests, struct err *err)
 {
 	int r = 0;
@@ -253,7 +253,7 @@ static int remove_named(const struct cdi *cdi, int dir, const char *claim_uid,
 	return r;
 }
 
-static int remove_of_claim(const struct cdi *cdi, int dir, const char *claim_uid,
+[[nodiscard]] static int remove_of_claim(const struct cdi *cdi, int dir, const char *claim_uid,
 	const struct strlist *requests, struct err *err)
 {
 	cleanup_free char *prefix = file_prefix(cdi, claim_uid);

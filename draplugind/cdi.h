@@ -40,7 +40,7 @@ char *cdi_multus_id(const char *driver, const char *device_id);
 
 /* Writes <driver>_metadata_<uid>_<request>.json, 0644; keeps it when it says the same already.
  * claim_uid and request are checked words. */
-int cdi_write(const struct cdi *cdi, const char *claim_uid, const char *request, const struct cdi_content *content,
+[[nodiscard]] int cdi_write(const struct cdi *cdi, const char *claim_uid, const char *request, const struct cdi_content *content,
 	struct err *err);
 
 /* A file of a claim that has none yet, before its request and its devices are known. */
@@ -48,16 +48,16 @@ struct cdi_draft {
 	int dir;
 	struct file_draft file;
 };
-int cdi_draft_begin(const struct cdi *cdi, const char *claim_uid, struct cdi_draft *ret, struct err *err);
+[[nodiscard]] int cdi_draft_begin(const struct cdi *cdi, const char *claim_uid, struct cdi_draft *ret, struct err *err);
 /* It becomes what cdi_write() would write. Ends the draft, also if it fails. */
-int cdi_draft_commit(const struct cdi *cdi, struct cdi_draft *draft, const char *claim_uid, const char *request,
+[[nodiscard]] int cdi_draft_commit(const struct cdi *cdi, struct cdi_draft *draft, const char *claim_uid, const char *request,
 	const struct cdi_content *content, struct err *err);
 void cdi_draft_cancel(struct cdi_draft *draft);
 
 /* Removes every file of the claim. requests are those that it is known to have; where there is none,
  * or a file of one is missing, the whole directory is searched. */
-int cdi_remove(const struct cdi *cdi, const char *claim_uid, const struct strlist *requests,
+[[nodiscard]] int cdi_remove(const struct cdi *cdi, const char *claim_uid, const struct strlist *requests,
 	struct err *err);
 /* Removes the temporary files of a write or draft that ended with its process. No other may be
  * running. */
-int cdi_clean(const struct cdi *cdi, struct err *err);
+[[nodiscard]] int cdi_clean(const struct cdi *cdi, struct err *err);

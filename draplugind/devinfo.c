@@ -40,7 +40,7 @@ void devinfo_names(const char *resource_name, const char *claim_name, const char
 		add_name(claim_name, device_id, to);
 }
 
-static int open_dir(const char *dir, struct err *err)
+[[nodiscard]] static int open_dir(const char *dir, struct err *err)
 {
 	const int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -58,7 +58,7 @@ static char *format_info(const struct prepared_device *device)
 	return json_dumps(info, JSON_COMPACT);
 }
 
-static int write_all(const char *dir, const struct strlist *names, const char *text, struct err *err)
+[[nodiscard]] static int write_all(const char *dir, const struct strlist *names, const char *text, struct err *err)
 {
 	cleanup_close int fd = open_dir(dir, err);
 

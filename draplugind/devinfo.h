@@ -16,6 +16,6 @@
 void devinfo_names(const char *resource_name, const char *claim_name, const char *device_id, struct strlist *to);
 
 /* Writes the files of a device of Multus, 0444, if it has any; dir must exist. Other files of these names are replaced. */
-int devinfo_write(const char *dir, const char *claim_name, const struct prepared_device *device, struct err *err);
+[[nodiscard]] int devinfo_write(const char *dir, const char *claim_name, const struct prepared_device *device, struct err *err);
 /* names are those by devinfo_names(). What does not exist is success. */
-int devinfo_remove(const char *dir, const struct strlist *names, struct err *err);
+[[nodiscard]] int devinfo_remove(const char *dir, const struct strlist *names, struct err *err);

@@ -279,7 +279,7 @@ int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err
 	return files_write(dra->files, changed->claim, changed->prepared, err);
 }
 
-static int write_files(
+[[nodiscard]] static int write_files(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
 	if (work->ahead && rec_equal(writer_prepared_desc(), &work->prepared, result))
@@ -295,7 +295,7 @@ static int write_files(
 	return files_write(dra->files, &work->claim, &work->prepared, err);
 }
 
-static int take_prepared(
+[[nodiscard]] static int take_prepared(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
 	if (write_files(dra, work, result, err) < 0)
@@ -304,7 +304,7 @@ static int take_prepared(
 	return 0;
 }
 
-static int drop_prepared(
+[[nodiscard]] static int drop_prepared(
 	struct dra *dra, struct work *work, const void *result UNUSED, struct err *err)
 {
 	return work->ahead ? 0 : files_remove(dra->files, &work->claim, err);
@@ -366,7 +366,7 @@ static struct work *find_in_batch(const struct batch *batch, const char *uid)
 }
 
 /* Names become names of files. */
-static int check_names(const struct claim_ref *claim, struct err *err)
+[[nodiscard]] static int check_names(const struct claim_ref *claim, struct err *err)
 {
 	if (check_dns_label(claim->namespace, err) < 0)
 		return err_wrap(err, "namespace");
@@ -401,7 +401,7 @@ static void batch_add(struct batch *batch, const dra_claim_t *wanted)
 }
 
 /* What cannot be answered by an entry a claim fails the call. */
-static int check_claims(const dra_claim_t *claims, size_t n, struct err *err)
+[[nodiscard]] static int check_claims(const dra_claim_t *claims, size_t n, struct err *err)
 {
 	if (n > MAX_CLAIMS)
 		return err_set(err, ERR_INVALID, "%zu claims in one call, at most %d are taken",

@@ -32,6 +32,6 @@ void dra_init(struct dra *dra, struct dra_rpc *rpc, struct files *files, const c
 /* statd is setting up the devices of this claim. Its files are written meanwhile. */
 void dra_expect(struct dra *dra, const struct claim_expected *expected);
 /* Writes a claim's files anew, as claim.changed asks. */
-int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err *err);
+[[nodiscard]] int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err *err);
 /* After the loop is empty: no claim is in hand any more. */
 void dra_fini(struct dra *dra);

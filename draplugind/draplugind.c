@@ -94,7 +94,7 @@ static void configure(struct draplugind *d, const struct front_hello_result *set
 		registration_start(&d->registration);
 }
 
-static int on_hello(void *ctx, const void *result, struct err *err UNUSED)
+[[nodiscard]] static int on_hello(void *ctx, const void *result, struct err *err UNUSED)
 {
 	const struct front_hello_result *settings = result;
 	struct draplugind *d = ctx;

@@ -39,7 +39,7 @@ struct draplugind {
 
 /* The privileged part: checks options, looks up users, and starts the child that stays root.
  * options is borrowed, here and below. */
-int draplugind_open(
+[[nodiscard]] int draplugind_open(
 	struct draplugind *d, const struct draplugind_options *options, struct err *err);
 void draplugind_init(struct draplugind *d);
 /* After the loop is empty. */

@@ -169,7 +169,7 @@ void files_fini(struct files *f)
 	close_fd(&f->fd);
 }
 
-static int ask(struct files *f, const struct buf *request, int *ret_fd, struct err *err)
+[[nodiscard]] static int ask(struct files *f, const struct buf *request, int *ret_fd, struct err *err)
 {
 	struct answer answer;
 	ssize_t n;
@@ -191,7 +191,7 @@ static int ask(struct files *f, const struct buf *request, int *ret_fd, struct e
 	return err->kind == ERR_NONE ? 0 : -1;
 }
 
-static int ask_done(struct files *f, const struct buf *request, struct err *err)
+[[nodiscard]] static int ask_done(struct files *f, const struct buf *request, struct err *err)
 {
 	cleanup_close int none = -1;
 
@@ -237,7 +237,7 @@ static void put_claim(struct buf *request, enum writer_request what, const struc
 	rec_pack(writer_claim_desc(), claim, request);
 }
 
-static int ask_of_claim(struct files *f, enum writer_request what, const struct claim_ref *claim,
+[[nodiscard]] static int ask_of_claim(struct files *f, enum writer_request what, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	cleanup_buf struct buf request = BUF_INIT;

@@ -24,31 +24,31 @@ struct files {
 };
 
 /* To be called while the process is privileged and has one thread. */
-int files_start(struct files *f, const char *kubelet_dir, const char *cdi_dir, const char *devinfo_dir,
+[[nodiscard]] int files_start(struct files *f, const char *kubelet_dir, const char *cdi_dir, const char *devinfo_dir,
 	const char *sysfs_root, bool omits_gates, struct err *err);
 void files_fini(struct files *f);
 
 /* Before all that follows, each of which waits for the child as one waits for a file system.
  * The first name stays. */
-int files_set_driver(struct files *f, const char *driver, struct err *err);
+[[nodiscard]] int files_set_driver(struct files *f, const char *driver, struct err *err);
 
 /* Makes it, and its directory if need be. Returns a listening descriptor, or -1. */
-int files_listen(struct files *f, enum files_socket which, struct err *err);
+[[nodiscard]] int files_listen(struct files *f, enum files_socket which, struct err *err);
 /* ERR_NOT_FOUND: it was deleted, and the kubelet has forgotten the driver. */
-int files_look(struct files *f, enum files_socket which, struct err *err);
+[[nodiscard]] int files_look(struct files *f, enum files_socket which, struct err *err);
 /* Removes it, if it still is the one that was made here: another instance may have put its own
  * there. */
 void files_unlink(struct files *f, enum files_socket which);
 
 /* The metadata file and the CDI specification of each request of the claim. */
-int files_write(struct files *f, const struct claim_ref *claim,
+[[nodiscard]] int files_write(struct files *f, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err);
 /* The same for a claim that has none of them yet, of this name or another. Of a failure nothing is left. */
-int files_write_first(struct files *f, const struct claim_ref *claim,
+[[nodiscard]] int files_write_first(struct files *f, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err);
 /* The claim will probably get files: those that a claim has for any devices are begun now, unless it has files
  * already. Does not wait until that is done. */
 void files_expect(const struct files *f, const struct claim_ref *claim);
 /* It gets none: removes what files_expect() has begun. */
-int files_cancel(struct files *f, const struct claim_ref *claim, struct err *err);
-int files_remove(struct files *f, const struct claim_ref *claim, struct err *err);
+[[nodiscard]] int files_cancel(struct files *f, const struct claim_ref *claim, struct err *err);
+[[nodiscard]] int files_remove(struct files *f, const struct claim_ref *claim, struct err *err);

@@ -33,7 +33,7 @@ static const struct cli cli = {
 	.n_options = ARRAY_SIZE(cli_options),
 };
 
-static int confine(
+[[nodiscard]] static int confine(
 	const struct draplugind *d, const struct draplugind_options *options, struct err *err)
 {
 	const struct file_place *places = PLACES(PLACE("runtime-dir", options->statd.runtime_dir));

@@ -178,7 +178,7 @@ static json_t *requests_array(const struct metadata *m,
 }
 
 /* The objects differ only in their version, so what follows that is formatted once. */
-static int put_text(struct buf *to, const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] static int put_text(struct buf *to, const struct metadata *m, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, int64_t generation,
 	struct err *err)
 {
@@ -216,7 +216,7 @@ static void found_fini(struct found *f)
 #define cleanup_found __attribute__((cleanup(found_fini)))
 
 /* Reads the first object of a request's file, which is in dir. What is no metadata has no UID. */
-static int find_file(int dir, struct found *ret, struct err *err)
+[[nodiscard]] static int find_file(int dir, struct found *ret, struct err *err)
 {
 	const json_t *meta;
 	int rc = 1;
@@ -237,14 +237,14 @@ static int find_file(int dir, struct found *ret, struct err *err)
 
 /* --- writing --------------------------------------------------------------------------------- */
 
-static int open_store(const struct metadata *m, struct err *err)
+[[nodiscard]] static int open_store(const struct metadata *m, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s/" STORE, m->dir);
 
 	return tree_open(AT_FDCWD, path, err);
 }
 
-static int make_store(const struct metadata *m, struct err *err)
+[[nodiscard]] static int make_store(const struct metadata *m, struct err *err)
 {
 	cleanup_close int dir = open(m->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -266,7 +266,7 @@ static int share(int store)
 	return store;
 }
 
-static int open_or_make_store(const struct metadata *m, struct err *err)
+[[nodiscard]] static int open_or_make_store(const struct metadata *m, struct err *err)
 {
 	const int store = open_store(m, err);
 
@@ -274,7 +274,7 @@ static int open_or_make_store(const struct metadata *m, struct err *err)
 }
 
 /* Opens the directory of a request, made as far as it is missing. */
-static int make_request_dir(const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] static int make_request_dir(const struct metadata *m, const struct claim_ref *claim,
 	const char *request, struct err *err)
 {
 	cleanup_free char *name = claim_dir(claim);
@@ -288,7 +288,7 @@ static int make_request_dir(const struct metadata *m, const struct claim_ref *cl
 	return tree_make(of_claim, request, DIR_MODE, err);
 }
 
-static int bring_up_to_date(int dir, const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] static int bring_up_to_date(int dir, const struct metadata *m, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err)
 {
 	cleanup_found struct found old = {};
@@ -409,7 +409,7 @@ void metadata_draft_cancel(const struct metadata *m, struct metadata_draft *draf
 /* --- what a claim has ------------------------------------------------------------------------ */
 
 /* The claim's directory, in the open store. */
-static int open_claim(int store, const struct claim_ref *claim, struct err *err)
+[[nodiscard]] static int open_claim(int store, const struct claim_ref *claim, struct err *err)
 {
 	cleanup_free char *name = claim_dir(claim);
 
@@ -481,7 +481,7 @@ void metadata_visit_multus(const struct metadata *m, const struct claim_ref *cla
 /* --- removing -------------------------------------------------------------------------------- */
 
 /* 1 if an entry of a claim's directory holds the file of another claim, 0 if not. */
-static int is_foreign(
+[[nodiscard]] static int is_foreign(
 	int of_claim, const char *entry, const struct claim_ref *claim, struct err *err)
 {
 	cleanup_found struct found f = {};
@@ -506,7 +506,7 @@ static bool remove_file_and_dir(int of_claim, const char *request)
 
 /* Where another claim of the name still has files, an empty directory stays: it may have written
  * to it before this claim did, and its specification is found by that. */
-static int remove_request(int of_claim, const char *request, bool keep_dir, struct err *err)
+[[nodiscard]] static int remove_request(int of_claim, const char *request, bool keep_dir, struct err *err)
 {
 	cleanup_close int fd = -1;
 
@@ -518,7 +518,7 @@ static int remove_request(int of_claim, const char *request, bool keep_dir, stru
 	return fd < 0 ? -1 : 0;
 }
 
-static int remove_requests(int of_claim, const struct claim_ref *claim,
+[[nodiscard]] static int remove_requests(int of_claim, const struct claim_ref *claim,
 	const struct strlist *requests, bool *ret_shared, struct err *err)
 {
 	cleanup_strlist struct strlist own = {};
@@ -537,7 +537,7 @@ static int remove_requests(int of_claim, const struct claim_ref *claim,
 	return r;
 }
 
-static int remove_claim(int store, const struct claim_ref *claim,
+[[nodiscard]] static int remove_claim(int store, const struct claim_ref *claim,
 	const struct strlist *requests, struct err *err)
 {
 	cleanup_free char *name = claim_dir(claim);

@@ -32,11 +32,11 @@ struct metadata_draft {
 	struct file_draft file;
 };
 /* 1: the claim has a directory, and gets no draft. */
-int metadata_draft_begin(
+[[nodiscard]] int metadata_draft_begin(
 	const struct metadata *m, const struct claim_ref *claim, struct metadata_draft *ret, struct err *err);
 /* It becomes what metadata_write() would write for this request. Ends the draft, also if it fails; what is left then
  * is removed with the claim's files. */
-int metadata_draft_commit(const struct metadata *m, struct metadata_draft *draft, const struct claim_ref *claim,
+[[nodiscard]] int metadata_draft_commit(const struct metadata *m, struct metadata_draft *draft, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err);
 /* Removes it and the claim's directory. */
 void metadata_draft_cancel(const struct metadata *m, struct metadata_draft *draft, const struct claim_ref *claim);
@@ -44,11 +44,11 @@ void metadata_draft_cancel(const struct metadata *m, struct metadata_draft *draf
 /* Writes, or brings up to date, the file of one request with the devices prepared for it. The
  * generation is 1 for a claim's first file and one more whenever the content changes; a file that
  * says the same already is not touched. All words of claim and prepared are checked ones. */
-int metadata_write(const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] int metadata_write(const struct metadata *m, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err);
 /* The requests of the claim that have a directory, in no order: all that were ever written, and some
  * of another claim of the same name perhaps. None is an ordinary outcome. */
-int metadata_requests(const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] int metadata_requests(const struct metadata *m, const struct claim_ref *claim,
 	struct strlist *ret, struct err *err);
 /* Calls each for every device that Multus attaches, by the claim's files. What is in them is unchecked. */
 typedef void metadata_multus_cb(void *ctx, const char *resource_name, const char *device_id);
@@ -56,7 +56,7 @@ void metadata_visit_multus(const struct metadata *m, const struct claim_ref *cla
 	const struct strlist *requests, metadata_multus_cb *each, void *ctx);
 /* Removes the claim's files; requests are those that metadata_requests() found. What belongs to another
  * claim of the same name stays. */
-int metadata_remove(const struct metadata *m, const struct claim_ref *claim,
+[[nodiscard]] int metadata_remove(const struct metadata *m, const struct claim_ref *claim,
 	const struct strlist *requests, struct err *err);
 
 /* Where the file is on the host, and where a container is to find it. The caller's. */

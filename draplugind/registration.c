@@ -88,7 +88,7 @@ static const struct grpc_service registry_service = {
 
 /* --- sockets --------------------------------------------------------------------------------- */
 
-static int endpoint_up(struct registration *r, enum files_socket which, struct err *err)
+[[nodiscard]] static int endpoint_up(struct registration *r, enum files_socket which, struct err *err)
 {
 	struct registration_endpoint *e = &r->endpoints[which];
 	cleanup_close int fd = files_listen(r->files, which, err);
@@ -110,7 +110,7 @@ static void endpoint_down(struct registration *r, enum files_socket which)
 }
 
 /* The service first: a kubelet that finds the registry's socket may follow at once. */
-static int sockets_up(struct registration *r, struct err *err)
+[[nodiscard]] static int sockets_up(struct registration *r, struct err *err)
 {
 	if (endpoint_up(r, FILES_DRA, err) < 0)
 		return -1;

@@ -9,4 +9,4 @@
 #include "common/base/err.h"
 
 /* Gives it the type container_file_t without categories, which its new entries inherit. Does nothing if it has no label. */
-int selinux_share(int dir, struct err *err);
+[[nodiscard]] int selinux_share(int dir, struct err *err);

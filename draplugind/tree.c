@@ -77,7 +77,7 @@ bool tree_holds(int at, const char *name, const char *data, size_t len)
 	       memcmp(there.data, data, len) == 0;
 }
 
-static int remove_nested(int at, const char *name, unsigned depth, struct err *err)
+[[nodiscard]] static int remove_nested(int at, const char *name, unsigned depth, struct err *err)
 {
 	cleanup_strlist struct strlist entries = {};
 	cleanup_close int fd = -1;

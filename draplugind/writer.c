@@ -30,7 +30,7 @@ char *files_socket_path(const char *kubelet_dir, const char *driver, enum files_
 }
 
 /* A record at the beginning of *bytes, which it is taken from. */
-static int take_record(
+[[nodiscard]] static int take_record(
 	const struct rec_desc *desc, struct buf *bytes, void *rec, struct err *err)
 {
 	cleanup_mp_doc struct mp_doc doc = {};
@@ -43,7 +43,7 @@ static int take_record(
 	return 0;
 }
 
-static int set_driver(struct writer *w, const struct buf *bytes, struct err *err)
+[[nodiscard]] static int set_driver(struct writer *w, const struct buf *bytes, struct err *err)
 {
 	cleanup_free char *driver = xmemdup0(bytes->data, bytes->len);
 	struct err trouble;
@@ -66,7 +66,7 @@ static int set_driver(struct writer *w, const struct buf *bytes, struct err *err
 }
 
 /* A container has only the directory of the driver whose name is in its manifest. */
-static int make_dirs(const struct writer *w, struct err *err)
+[[nodiscard]] static int make_dirs(const struct writer *w, struct err *err)
 {
 	if (bind_make_dirs(w->kubelet_dir, w->cdi.driver, err) == 0)
 		return 0;
@@ -75,7 +75,7 @@ static int make_dirs(const struct writer *w, struct err *err)
 	return -1;
 }
 
-static int use_socket(struct writer *w, enum writer_request what, const struct buf *bytes,
+[[nodiscard]] static int use_socket(struct writer *w, enum writer_request what, const struct buf *bytes,
 	int *ret_fd, struct err *err)
 {
 	const unsigned which = bytes->len == 1 ? (unsigned char)*bytes->data : FILES_SOCKETS;
@@ -145,7 +145,7 @@ static void draft_make_way(struct writer *w, enum writer_request what, const str
 
 /* --- files of a claim --------------------------------------------------------------------- */
 
-static int add_access(const struct writer *w, const struct device_access *access, struct cdi_content *to, struct err *err)
+[[nodiscard]] static int add_access(const struct writer *w, const struct device_access *access, struct cdi_content *to, struct err *err)
 {
 	cleanup_close int sys_fd = -1;
 	cleanup_free char *variable = NULL;
@@ -175,7 +175,7 @@ static const char *gate_of(const struct prepared_device *device)
 }
 
 /* Call cdi_content_fini() for *ret, also after a failure. */
-static int find_content(const struct writer *w, const struct claim_ref *claim,
+[[nodiscard]] static int find_content(const struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct cdi_content *ret, struct err *err)
 {
 	cleanup_strlist struct strlist of_resources = {};
@@ -211,7 +211,7 @@ static void withdraw(const struct writer *w, const struct claim_ref *claim)
 			"its CDI specification may name the files of another device");
 }
 
-static int write_request(struct writer *w, const struct claim_ref *claim,
+[[nodiscard]] static int write_request(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, const char *request, struct err *err)
 {
 	__attribute__((cleanup(cdi_content_fini))) struct cdi_content content = {};
@@ -237,7 +237,7 @@ static int write_request(struct writer *w, const struct claim_ref *claim,
 	return r;
 }
 
-static int write_devinfo(
+[[nodiscard]] static int write_devinfo(
 	struct writer *w, const struct claim_ref *claim, const struct claim_prepare_result *prepared, struct err *err)
 {
 	for (size_t i = 0; i < prepared->devices.n; i++)
@@ -247,7 +247,7 @@ static int write_devinfo(
 }
 
 /* The specification last: it never names a file that is not there. */
-static int write_files(struct writer *w, const struct claim_ref *claim,
+[[nodiscard]] static int write_files(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	cleanup_strlist struct strlist written = {};
@@ -284,7 +284,7 @@ static void list_devinfo(
 }
 
 /* The claim may have had other devices. Those that it still has keep their files. */
-static int write_again(struct writer *w, const struct claim_ref *claim,
+[[nodiscard]] static int write_again(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	cleanup_strlist struct strlist requests = {}, stale = {}, kept = {};
@@ -305,7 +305,7 @@ static int write_again(struct writer *w, const struct claim_ref *claim,
 	return write_files(w, claim, prepared, err);
 }
 
-static int remove_files(struct writer *w, const struct claim_ref *claim, struct err *err)
+[[nodiscard]] static int remove_files(struct writer *w, const struct claim_ref *claim, struct err *err)
 {
 	cleanup_strlist struct strlist requests = {}, devinfo = {};
 
@@ -317,7 +317,7 @@ static int remove_files(struct writer *w, const struct claim_ref *claim, struct 
 	return metadata_remove(&w->metadata, claim, &requests, err);
 }
 
-static int write_first(struct writer *w, const struct claim_ref *claim,
+[[nodiscard]] static int write_first(struct writer *w, const struct claim_ref *claim,
 	const struct claim_prepare_result *prepared, struct err *err)
 {
 	struct err ignored;
@@ -332,7 +332,7 @@ static int write_first(struct writer *w, const struct claim_ref *claim,
 	return -1;
 }
 
-static int use_claim(
+[[nodiscard]] static int use_claim(
 	struct writer *w, enum writer_request what, struct buf *bytes, struct err *err)
 {
 	struct claim_prepare_result prepared = {};

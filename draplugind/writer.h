@@ -59,7 +59,7 @@ const struct rec_desc *writer_prepared_desc(void);
 /* Whether the request has an answer. */
 bool writer_answers(const char *request);
 /* len is at least 1. *ret_fd is the caller's, if a socket was asked for. */
-int writer_carry_out(
+[[nodiscard]] int writer_carry_out(
 	struct writer *w, char *request, size_t len, int *ret_fd, struct err *err);
 /* There are no more requests: removes the draft. */
 void writer_end(struct writer *w);

@@ -99,7 +99,7 @@ static RECORD(rec_answer, struct cni_answer, "answer", NULL, "result or error of
 	REC_RECS(struct cni_answer, ips, "ips", REC_OPTIONAL, MAX_IPS, struct cni_ip, &rec_ip, "addresses"),
 	REC_RECS(struct cni_answer, routes, "routes", REC_OPTIONAL, MAX_LINK_ROUTES, struct cni_route, &rec_route, "routes"));
 
-static int report(struct cni_answer *answer, struct err *err)
+[[nodiscard]] static int report(struct cni_answer *answer, struct err *err)
 {
 	const char *details = answer->details && *answer->details ? answer->details : NULL;
 
@@ -111,7 +111,7 @@ static int report(struct cni_answer *answer, struct err *err)
 	return err_set(err, ERR_BUSY, "%s%s%s", answer->message, details ? ": " : "", details ? details : "");
 }
 
-static int parse(const struct buf *output, struct cni_answer *ret, struct err *err)
+[[nodiscard]] static int parse(const struct buf *output, struct cni_answer *ret, struct err *err)
 {
 	json_error_t where;
 	json_auto_t *tree = json_loadb(output->data, output->len, JSON_REJECT_DUPLICATES, &where);
@@ -162,7 +162,7 @@ static void convert(const struct cni_answer *answer, struct address_result *ret)
 }
 
 /* What the parts of an answer have in common with a claim's parameters is checked as those are. */
-static int check(const struct address_result *result, struct err *err)
+[[nodiscard]] static int check(const struct address_result *result, struct err *err)
 {
 	json_auto_t *tree = rec_encode(&rec_address_result, result);
 	struct address_result again = {};

@@ -19,8 +19,8 @@ void cni_add_environment(const char *command, const struct address_take *take, c
 
 /* The answer to ADD. *ret must be zeroed. ERR_BUSY: the plugin reports an error, which may pass; ERR_INTERNAL: it is no
  * answer. */
-int cni_parse_result(const struct buf *output, struct address_result *ret, struct err *err);
+[[nodiscard]] int cni_parse_result(const struct buf *output, struct address_result *ret, struct err *err);
 /* The answer to DEL, which is empty, or an error. */
-int cni_check_deleted(const struct buf *output, struct err *err);
+[[nodiscard]] int cni_check_deleted(const struct buf *output, struct err *err);
 /* Why a plugin has failed that has ended with a status other than 0. Returns -1, with the same kinds. */
-int cni_read_failure(const struct buf *output, int status, struct err *err);
+[[nodiscard]] int cni_read_failure(const struct buf *output, int status, struct err *err);

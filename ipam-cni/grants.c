@@ -63,7 +63,7 @@ static char *file_of(const struct grant *grant)
 	return xasprintf("%s" SUFFIX, grant->record.take->id);
 }
 
-static int grant_save(const struct grant *grant, struct err *err)
+[[nodiscard]] static int grant_save(const struct grant *grant, struct err *err)
 {
 	cleanup_free char *file = file_of(grant);
 	json_auto_t *tree = rec_encode(&rec_grant, &grant->record);
@@ -73,7 +73,7 @@ static int grant_save(const struct grant *grant, struct err *err)
 	return rc < 0 ? err_wrap(err, "records directory") : 0;
 }
 
-static int load(int dir_fd, const char *file, struct grant_record *ret, struct err *err)
+[[nodiscard]] static int load(int dir_fd, const char *file, struct grant_record *ret, struct err *err)
 {
 	cleanup_close int fd = openat(dir_fd, file, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK);
 	cleanup_buf struct buf text = BUF_INIT;
@@ -207,7 +207,7 @@ static void deleted(struct grant *grant, const struct err *failure, const struct
 }
 
 /* The file is complete before statd gets the answer. */
-static int read_result(struct grant *grant, const struct buf *output, struct err *err)
+[[nodiscard]] static int read_result(struct grant *grant, const struct buf *output, struct err *err)
 {
 	cleanup_free struct address_result *result = xcalloc(1, sizeof(*result));
 

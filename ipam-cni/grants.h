@@ -29,7 +29,7 @@ struct grants {
 };
 
 /* Opens the directory and lists its files. */
-int grants_open(struct grants *g, const char *records_dir, struct err *err);
+[[nodiscard]] int grants_open(struct grants *g, const char *records_dir, struct err *err);
 /* Reads them, and begins to give back what was interrupted. */
 void grants_start(struct grants *g, uv_loop_t *loop);
 void grants_close(struct grants *g);

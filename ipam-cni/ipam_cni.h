@@ -28,6 +28,6 @@ struct ipam_cni {
 extern const struct privileges ipam_cni_privileges;
 
 /* Starts the child that runs plugins, and opens what needs paths. */
-int ipam_cni_open(struct ipam_cni *c, const struct ipam_cni_options *options, struct err *err);
+[[nodiscard]] int ipam_cni_open(struct ipam_cni *c, const struct ipam_cni_options *options, struct err *err);
 /* Serves until it is stopped. Returns the exit status. */
 int ipam_cni_run(struct ipam_cni *c);

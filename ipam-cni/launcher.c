@@ -150,7 +150,7 @@ struct start {
 	const struct identity *own;
 };
 
-static int confine(const struct launcher_dirs *dirs, const struct identity *own, struct err *err)
+[[nodiscard]] static int confine(const struct launcher_dirs *dirs, const struct identity *own, struct err *err)
 {
 	const struct privileges *p = &launcher_privileges;
 	const struct file_place *places = PLACES({.name = "plugin-data-dir", .paths = &dirs->data});

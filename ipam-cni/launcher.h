@@ -21,7 +21,7 @@ struct launcher_dirs {
 extern const struct privileges launcher_privileges;
 
 /* own: its group. Returns the socket to the child, or -1. */
-int launcher_start(const struct launcher_dirs *dirs, const struct identity *own, struct err *err);
+[[nodiscard]] int launcher_start(const struct launcher_dirs *dirs, const struct identity *own, struct err *err);
 /* Behind the output of a plugin: how it has ended. */
 struct plugin_end {
 	char mark;  /* 0, which no text has */
@@ -32,4 +32,4 @@ struct plugin_end {
 /* Runs a plugin with io as its standard input and output. When the plugin and all its children have ended, the other end
  * of io receives a struct plugin_end, and is closed. A plugin that cannot be started prints the reason as an error of
  * CNI. */
-int launcher_run(int fd, const char *type, const struct strlist *environment, int io, struct err *err);
+[[nodiscard]] int launcher_run(int fd, const char *type, const struct strlist *environment, int io, struct err *err);

@@ -25,7 +25,7 @@ struct plugin {
 };
 
 /* Takes the last bytes from the output. */
-static int check_end(struct plugin *p, struct err *err)
+[[nodiscard]] static int check_end(struct plugin *p, struct err *err)
 {
 	struct plugin_end end = {.mark = 1};
 

@@ -41,7 +41,7 @@ static const struct rpc_service services[] = {
 
 /* --- client of statd ---------------------------------------------------------------------- */
 
-static int on_hello(void *ctx, const void *result UNUSED, struct err *err UNUSED)
+[[nodiscard]] static int on_hello(void *ctx, const void *result UNUSED, struct err *err UNUSED)
 {
 	statd_client_tell(ctx, "registered", NULL);
 	return 0;

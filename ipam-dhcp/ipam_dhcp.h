@@ -24,6 +24,6 @@ struct ipam_dhcp {
 
 extern const struct privileges ipam_dhcp_privileges;
 
-int ipam_dhcp_open(struct ipam_dhcp *d, const struct ipam_dhcp_options *options, struct err *err);
+[[nodiscard]] int ipam_dhcp_open(struct ipam_dhcp *d, const struct ipam_dhcp_options *options, struct err *err);
 /* Serves until it is stopped. Returns the exit status. */
 int ipam_dhcp_run(struct ipam_dhcp *d);

@@ -329,7 +329,7 @@ static void get_dns_servers(const struct options *o, struct lease *ret)
 	}
 }
 
-static int get_lease(const struct options *o, struct lease *ret, struct err *err)
+[[nodiscard]] static int get_lease(const struct options *o, struct lease *ret, struct err *err)
 {
 	ret->address = o->head.given;
 	get_times(o, ret);

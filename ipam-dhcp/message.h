@@ -51,5 +51,5 @@ void request_put(const struct request *request, const struct client_id *id, stru
 
 /* Returns 1 if the message is no answer to this client in this exchange. Fails with ERR_INVALID if it is one that
  * cannot be used; the message names its server. */
-int answer_parse(const void *data, size_t len, uint32_t exchange, const uint8_t mac[static MAC_SIZE], struct answer *ret,
+[[nodiscard]] int answer_parse(const void *data, size_t len, uint32_t exchange, const uint8_t mac[static MAC_SIZE], struct answer *ret,
 	struct err *err);

@@ -334,7 +334,7 @@ static void on_socket(uv_poll_t *poll, int status UNUSED, int events UNUSED)
 
 /* --- the socket --------------------------------------------------------------------------- */
 
-static int check_socket(int fd, struct sockaddr_ll *ret, struct err *err)
+[[nodiscard]] static int check_socket(int fd, struct sockaddr_ll *ret, struct err *err)
 {
 	if (get_link(fd, ret) < 0)
 		return err_errno(err, errno, "the descriptor is no socket");
@@ -346,7 +346,7 @@ static int check_socket(int fd, struct sockaddr_ll *ret, struct err *err)
 }
 
 /* mac: from which the client sends; NULL: the link's address. */
-static int take_socket(struct session *s, int *fd, const char *mac, struct client_id *ret_id, struct err *err)
+[[nodiscard]] static int take_socket(struct session *s, int *fd, const char *mac, struct client_id *ret_id, struct err *err)
 {
 	struct ether_addr source;
 	struct sockaddr_ll link;
@@ -369,7 +369,7 @@ static int take_socket(struct session *s, int *fd, const char *mac, struct clien
 	return 0;
 }
 
-static int watch(struct session *s, struct err *err)
+[[nodiscard]] static int watch(struct session *s, struct err *err)
 {
 	const int yes = 1;
 
@@ -403,7 +403,7 @@ static void use_stored_id(struct client_id *id, const struct rec_int *iaid, cons
 	(iaid->set ? substitute_restore : substitute_set)(id, mac.ether_addr_octet);
 }
 
-static int parse_address(const char *prefix, struct in_addr *ret, struct err *err)
+[[nodiscard]] static int parse_address(const char *prefix, struct in_addr *ret, struct err *err)
 {
 	cleanup_free char *text = xmemdup0(prefix, strcspn(prefix, "/"));
 

@@ -29,10 +29,10 @@ void session_free(struct session *s);
 
 /* Both take a packet socket (netnsd/kernel/dhcp_socket.h) that is bound to the device's link, and ownership of *fd; an earlier
  * socket is closed. Get a new lease, with the earlier address if the server agrees. */
-int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
+[[nodiscard]] int session_begin(struct session *s, int *fd, const struct address_device *request, struct err *err);
 /* Keep the lease of this address while a pod uses it. Servers are asked to confirm it if the link waits for the address, or
  * if the request lacks the lease's terms or any time that is left. With request->seek, get any lease, or keep the one that was found so. */
-int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err);
+[[nodiscard]] int session_keep(struct session *s, int *fd, const struct address_leased *request, struct err *err);
 /* Sends the last request again, before its time. */
 void session_repeat(struct session *s);
 /* Ends the lease through the session's socket, which is closed. */
@@ -50,4 +50,4 @@ bool session_has_substitute(const struct session *s);
 /* Fills *ret with the lease as statd gets it, after the event leased or kept. */
 void session_result(const struct session *s, struct address_result *ret);
 /* Why there is none; returns -1. */
-int session_problem(const struct session *s, struct err *err);
+[[nodiscard]] int session_problem(const struct session *s, struct err *err);

@@ -19,7 +19,7 @@
 
 #define NETNS_DIR "/run/netns" /* ip-netns(8) */
 
-static int open_netns(const char *netns, struct err *err)
+[[nodiscard]] static int open_netns(const char *netns, struct err *err)
 {
 	cleanup_free char *path =
 		strchr(netns, '/') ? xstrdup(netns) : xasprintf(NETNS_DIR "/%s", netns);
@@ -70,7 +70,7 @@ static _Noreturn void wait_and_exec(int netns_fd, const char *netns_name, int pa
 	_exit(errno == ENOENT ? RUN_NOT_FOUND : RUN_CANNOT_EXEC);
 }
 
-static int fork_child(struct child *child, const char *netns_name, char **command, struct err *err)
+[[nodiscard]] static int fork_child(struct child *child, const char *netns_name, char **command, struct err *err)
 {
 	int ends[2], failed = 0;
 

@@ -22,7 +22,7 @@ struct child {
 
 /* netns: a name of ip-netns(8) or a path; NULL: a new one with its loopback up. *command is NULL: no
  * process is needed, only the namespace. Call it while the process has one thread. */
-int child_prepare(struct child *child, const char *netns, char **command, struct err *err);
+[[nodiscard]] int child_prepare(struct child *child, const char *netns, char **command, struct err *err);
 /* Runs the command with these variables in addition: NAME=value, each with its NUL.
  * resolver is the text of its /etc/resolv.conf. If that is empty, the command sees the host's file. */
 void child_go(struct child *child, const struct buf *resolver, const struct buf *variables);

@@ -9,7 +9,8 @@
 #include "common/netdev/sysfs/pci_function.h"
 
 /* The command sees all files of the node, but one that is missing is reported here, not by the command. */
-static int add_device(const struct prepared_device *device, struct strlist *to, struct err *err)
+[[nodiscard]] static int add_device(
+	const struct prepared_device *device, struct strlist *to, struct err *err)
 {
 	cleanup_close int sys_fd = pci_open("/sys", err);
 	cleanup_free char *variable = NULL;

@@ -6,7 +6,9 @@
 #include "common/wire/api_front.h"
 
 /* Appends the variables as NAME=value, each with its NUL. */
-int environment_of(const struct run_result *devices, struct buf *to, struct err *err);
+[[nodiscard]] int environment_of(
+	const struct run_result *devices, struct buf *to, struct err *err);
 
 /* Raises the process's limit for locked memory to the highest one of the devices' pools. */
-int environment_raise_limit(const struct run_result *devices, pid_t pid, struct err *err);
+[[nodiscard]] int environment_raise_limit(
+	const struct run_result *devices, pid_t pid, struct err *err);

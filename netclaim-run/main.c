@@ -84,7 +84,7 @@ static const struct cli cli = {
 		     "  netclaim-run --network lan -- ip address",
 };
 
-static int read_claim(const char *path, struct run_claim *ret, struct err *err)
+[[nodiscard]] static int read_claim(const char *path, struct run_claim *ret, struct err *err)
 {
 	cleanup_close int fd = open(path, O_RDONLY | O_CLOEXEC);
 	cleanup_buf struct buf text = BUF_INIT;
@@ -127,7 +127,7 @@ static bool is_service(const char *command)
 	return !command || (text && parse_i64(text, 1, INT32_MAX, &pid) == 0 && pid == getpid());
 }
 
-static int make_request(
+[[nodiscard]] static int make_request(
 	const struct run_options *options, const char *command, struct run_start *ret, struct err *err)
 {
 	const struct strlist *paths = &options->claims;

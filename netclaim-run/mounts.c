@@ -15,7 +15,7 @@
 
 /* A sysfs shows the links of the namespace in which it was mounted. Cgroups, BPF and tracing are mounted below the old one, and
  * ip-netns(8) loses them. */
-static int replace_sysfs(struct err *err)
+[[nodiscard]] static int replace_sysfs(struct err *err)
 {
 	static const char *const kept[] = {"fs", "kernel", "firmware"};
 	cleanup_close int old = open("/sys", O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -37,7 +37,7 @@ static int replace_sysfs(struct err *err)
 	return 0;
 }
 
-static int replace_etc(const char *netns_name, struct err *err)
+[[nodiscard]] static int replace_etc(const char *netns_name, struct err *err)
 {
 	cleanup_free char *path = xasprintf("/etc/netns/%s", netns_name);
 	DIR *dir = opendir(path);
@@ -59,7 +59,7 @@ static int replace_etc(const char *netns_name, struct err *err)
 /* The mount covers a symbolic link itself, because the kernel would remove a mount on its target
  * when the host's resolver replaces that file. The new file's tmpfs is briefly mounted on /sys,
  * a directory that is known to exist. */
-static int replace_resolver(const char *text, struct err *err)
+[[nodiscard]] static int replace_resolver(const char *text, struct err *err)
 {
 	cleanup_close int old = open("/etc/resolv.conf", O_PATH | O_NOFOLLOW | O_CLOEXEC);
 	cleanup_free char *target = xasprintf("/proc/self/fd/%d", old);

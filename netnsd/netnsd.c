@@ -35,7 +35,7 @@
 
 /* --- serving ------------------------------------------------------------------------------ */
 
-static int check_call(
+[[nodiscard]] static int check_call(
 	const struct netnsd *n, const struct rpc_call *call, int netns_fd, struct err *err)
 {
 	if (rpc_call_left_ms(call) == 0)
@@ -108,7 +108,7 @@ static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *
 		inquiry_run(call, &(struct inquiry_order){fds[0], inside_return_rdma, &job, .fds = {n->own_netns}});
 }
 
-static int read_table(uint16_t family, const char *link, struct drops *to, struct err *err)
+[[nodiscard]] static int read_table(uint16_t family, const char *link, struct drops *to, struct err *err)
 {
 	struct nft nft;
 
@@ -122,7 +122,7 @@ static int read_table(uint16_t family, const char *link, struct drops *to, struc
 	return 0;
 }
 
-static int read_drops(const void *request, void *ret, struct err *err)
+[[nodiscard]] static int read_drops(const void *request, void *ret, struct err *err)
 {
 	const struct netns_drops *r = request;
 
@@ -132,7 +132,7 @@ static int read_drops(const void *request, void *ret, struct err *err)
 	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
 }
 
-static int set_tables_of_pod(const void *request, void *ret, struct err *err)
+[[nodiscard]] static int set_tables_of_pod(const void *request, void *ret, struct err *err)
 {
 	const int rc = answer_table_set(request, ret, err);
 	struct err later;
@@ -251,7 +251,7 @@ static const struct statd_client_role dhcp_role = {
 
 /* --- startup and shutdown ----------------------------------------------------------------- */
 
-static int open_sysctl_dir(const char *path, struct err *err)
+[[nodiscard]] static int open_sysctl_dir(const char *path, struct err *err)
 {
 	cleanup_close int fd = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	struct statfs fs;

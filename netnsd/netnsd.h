@@ -30,6 +30,6 @@ struct netnsd {
 };
 
 /* Opens what needs privileges or paths, until the process exits. */
-int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct err *err);
+[[nodiscard]] int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct err *err);
 /* Serves until it is stopped. Returns the exit status. */
 int netnsd_run(struct netnsd *n);

@@ -17,12 +17,12 @@ extern const struct privileges connector_privileges;
 
 /* To be called while the process is privileged and has one thread. Returns the socket to the
  * child, or -1. */
-int connector_start(const char *socket_path, struct err *err);
+[[nodiscard]] int connector_start(const char *socket_path, struct err *err);
 
 /* Asks for a connection. Answers come in the order of the requests, and are there when the
  * socket is readable. */
-int connector_ask(int connector, struct err *err);
+[[nodiscard]] int connector_ask(int connector, struct err *err);
 /* 0: *ret_fd is the connection, the caller's; 1: there is no answer yet; -1: there is no
  * connection. With ERR_CONFLICT there will be none before nrihookd is started anew;
  * connector_ask() has the same. */
-int connector_take(int connector, int *ret_fd, struct err *err);
+[[nodiscard]] int connector_take(int connector, int *ret_fd, struct err *err);

@@ -24,5 +24,6 @@ struct limit_check {
 void limit_check_annotation(struct limit_check *c, const char *key, const char *value);
 void limit_check_mount(struct limit_check *c, const char *source);
 /* Fails if the container must not start. */
-int limit_check_result(const struct limit_check *c, const char *container, struct err *err);
+[[nodiscard]] int limit_check_result(
+	const struct limit_check *c, const char *container, struct err *err);
 void limit_check_fini(struct limit_check *c);

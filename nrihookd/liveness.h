@@ -9,8 +9,8 @@
 #include "common/base/listener.h"
 
 /* Returns the listening socket. Call it before the process is confined. */
-int liveness_open(const char *path, struct err *err);
+[[nodiscard]] int liveness_open(const char *path, struct err *err);
 /* Takes fd. */
 struct listener *liveness_serve(uv_loop_t *loop, int *fd);
 /* Waits for the answer of the process that serves the socket, for as long as that takes. */
-int liveness_ask(const char *path, struct err *err);
+[[nodiscard]] int liveness_ask(const char *path, struct err *err);

@@ -41,7 +41,7 @@ static const struct cli cli = {
 	.n_options = ARRAY_SIZE(cli_options),
 };
 
-static int confine(const struct nrihookd *d, struct err *err)
+[[nodiscard]] static int confine(const struct nrihookd *d, struct err *err)
 {
 	const struct nrihookd_options *options = d->options;
 	const struct file_place *places = PLACES(

@@ -9,7 +9,7 @@
 #include <string.h>
 
 /* Reads the next frame's header, as far as the input goes. */
-static int take_header(struct mux *mux, const uint8_t **data, size_t *len, struct err *err)
+[[nodiscard]] static int take_header(struct mux *mux, const uint8_t **data, size_t *len, struct err *err)
 {
 	const size_t n = MIN(*len, MUX_HEADER_SIZE - mux->header_len);
 

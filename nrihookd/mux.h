@@ -44,7 +44,7 @@ struct mux_piece {
 /* Takes the next piece from *data, moving *data and *len on: 1 and *ret, or 0 when the input is
  * used up, or ERR_INVALID when a frame is too long, after which the connection is of no use. A
  * frame may yield several pieces, since none waits for the rest of its frame. */
-int mux_take(struct mux *mux, const uint8_t **data, size_t *len, struct mux_piece *ret,
+[[nodiscard]] int mux_take(struct mux *mux, const uint8_t **data, size_t *len, struct mux_piece *ret,
 	struct err *err);
 
 /* Appends these bytes of the channel's stream in frames that every runtime can read. */

@@ -49,8 +49,8 @@ struct nri_result {
 /* --- a connection ------------------------------------------------------------------------- */
 
 static void register_plugin(struct nri *n, const char *name, const char *index);
-static int on_call(struct nri *n, const struct ttrpc_message *message, struct err *err);
-static int on_registered(struct nri *n, const struct ttrpc_message *message, struct err *err);
+[[nodiscard]] static int on_call(struct nri *n, const struct ttrpc_message *message, struct err *err);
+[[nodiscard]] static int on_registered(struct nri *n, const struct ttrpc_message *message, struct err *err);
 
 void nri_start(struct nri *n, const struct nri_ops *ops, void *ctx, const char *name,
 	const char *index)
@@ -216,12 +216,12 @@ struct call {
 	uint64_t timeout_ms;
 };
 
-static int serve_configure(struct nri *n, const struct call *call, struct err *err);
-static int serve_synchronize(struct nri *n, const struct call *call, struct err *err);
-static int serve_state_change(struct nri *n, const struct call *call, struct err *err);
-static int serve_pod(struct nri *n, const struct call *call, struct err *err);
-static int serve_container(struct nri *n, const struct call *call, struct err *err);
-static int serve_shutdown(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_configure(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_synchronize(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_state_change(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_pod(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_container(struct nri *n, const struct call *call, struct err *err);
+[[nodiscard]] static int serve_shutdown(struct nri *n, const struct call *call, struct err *err);
 
 static const struct method {
 	const char *name;
@@ -248,7 +248,7 @@ static const struct method *find_method(const ttrpc_pb_request_t *request)
 	return NULL;
 }
 
-static int dispatch(struct nri *n, uint32_t stream, const ttrpc_pb_request_t *request,
+[[nodiscard]] static int dispatch(struct nri *n, uint32_t stream, const ttrpc_pb_request_t *request,
 	const struct buf *payload, struct err *err)
 {
 	const struct method *method = find_method(request);
@@ -291,7 +291,7 @@ static int on_call(struct nri *n, const struct ttrpc_message *message, struct er
 	return dispatch(n, message->stream, &request, &payload, err);
 }
 
-static int decode(const struct call *call, const pb_msgdesc_t *desc, void *request, struct err *err)
+[[nodiscard]] static int decode(const struct call *call, const pb_msgdesc_t *desc, void *request, struct err *err)
 {
 	pb_istream_t stream =
 		pb_istream_from_buffer((const pb_byte_t *)call->payload->data, call->payload->len);

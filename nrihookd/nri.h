@@ -106,6 +106,6 @@ void nri_start(struct nri *n, const struct nri_ops *ops, void *ctx, const char *
 void nri_fini(struct nri *n);
 /* Works on bytes received. On failure, which is the runtime's refusal or a break of the
  * protocol, `out` is still to be sent, and then the connection is to be closed. */
-int nri_feed(struct nri *n, const void *data, size_t len, struct err *err);
+[[nodiscard]] int nri_feed(struct nri *n, const void *data, size_t len, struct err *err);
 /* Answers a pod's event, unless its connection has ended; err NULL is success. */
 void nri_reply(struct nri *n, uint64_t ticket, const struct err *err);

@@ -25,7 +25,7 @@
 
 /* --- statd -------------------------------------------------------------------------------- */
 
-static int on_statd_hello(void *ctx, const void *result, struct err *err UNUSED)
+[[nodiscard]] static int on_statd_hello(void *ctx, const void *result, struct err *err UNUSED)
 {
 	const struct front_hello_result *settings = result;
 	struct nrihookd *d = ctx;

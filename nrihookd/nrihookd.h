@@ -57,9 +57,9 @@ extern const struct runtime_events nrihookd_events;
 
 /* The privileged part: looks up users, reads the NUMA nodes, and starts the child that stays root. options is borrowed and must
  * stay. */
-int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, struct err *err);
+[[nodiscard]] int nrihookd_open(struct nrihookd *d, const struct nrihookd_options *options, struct err *err);
 /* By the confined process. */
-int nrihookd_init(struct nrihookd *d, struct err *err);
+[[nodiscard]] int nrihookd_init(struct nrihookd *d, struct err *err);
 void nrihookd_start(struct nrihookd *d);
 /* After the loop is empty. */
 void nrihookd_fini(struct nrihookd *d);

@@ -43,7 +43,7 @@
 /* The steps of an operation, in their order. */
 static void run_queue(struct operations *o, struct pod_op *first);
 static bool attempt(struct operations *o, struct pod_op *op);
-static int decide(const struct operations *o, const struct pod_op *op, uint64_t now, struct err *err);
+[[nodiscard]] static int decide(const struct operations *o, const struct pod_op *op, uint64_t now, struct err *err);
 static bool attempt_attach(struct operations *o, struct pod_op *op);
 static void call_detach(struct operations *o, struct pod_op *op);
 static void end_call(struct operations *o, struct pod_op *op, const struct err *err, int64_t devices);
@@ -276,7 +276,7 @@ static void not_in_place(const struct pod_op *op)
 		op->pod->devices = DEVICES_MISSING;
 }
 
-static int open_netns(const struct operations *o, const struct pod *pod, struct err *err)
+[[nodiscard]] static int open_netns(const struct operations *o, const struct pod *pod, struct err *err)
 {
 	if (pod->lacks_netns)
 		return err_set(err, ERR_INVALID,

@@ -69,7 +69,7 @@ bool pod_netns_is_host(const struct pod_netns *n, const char *path)
 	       (st.st_dev == n->host_dev && st.st_ino == n->host_ino);
 }
 
-static int check_kind(const struct pod_netns *n, int fd, const char *path, struct err *err)
+[[nodiscard]] static int check_kind(const struct pod_netns *n, int fd, const char *path, struct err *err)
 {
 	struct statfs fs;
 
@@ -84,7 +84,7 @@ static int check_kind(const struct pod_netns *n, int fd, const char *path, struc
 
 /* Other directories are closed to the confined process. Whether there is a namespace in one can be
  * asked all the same. */
-static int cannot_open(const char *path, int sys, struct err *err)
+[[nodiscard]] static int cannot_open(const char *path, int sys, struct err *err)
 {
 	cleanup_close int fd = sys == EACCES ? open(path, O_PATH | O_CLOEXEC) : -1;
 	struct statfs fs;

@@ -21,7 +21,7 @@ struct pod_netns {
 };
 
 /* dir is borrowed and must stay, or NULL. */
-int pod_netns_init(struct pod_netns *n, const char *dir, struct err *err);
+[[nodiscard]] int pod_netns_init(struct pod_netns *n, const char *dir, struct err *err);
 void pod_netns_fini(struct pod_netns *n);
 /* statd reports the host's namespace. */
 void pod_netns_hello(struct pod_netns *n, const struct front_hello_result *settings);
@@ -29,4 +29,4 @@ void pod_netns_hello(struct pod_netns *n, const struct front_hello_result *setti
 bool pod_netns_is_host(const struct pod_netns *n, const char *path);
 /* A descriptor, or -1: ERR_NOT_FOUND when the sandbox has ended, ERR_INVALID when the path leads to
  * something else. With a directory, the last element of path is looked up in it. */
-int pod_netns_open(const struct pod_netns *n, const char *path, struct err *err);
+[[nodiscard]] int pod_netns_open(const struct pod_netns *n, const char *path, struct err *err);

@@ -48,7 +48,7 @@ static void set_problem(struct record *r, const char *problem)
 }
 
 /* The path leads to the directory that statd reported, which is open from then on. */
-static int check_dir(struct record *r, struct err *err)
+[[nodiscard]] static int check_dir(struct record *r, struct err *err)
 {
 	cleanup_close int dir = open(r->path, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	struct stat st;
@@ -65,7 +65,7 @@ static int check_dir(struct record *r, struct err *err)
 }
 
 /* Names in it can be looked up. */
-static int check_pods(const struct record *r, struct err *err)
+[[nodiscard]] static int check_pods(const struct record *r, struct err *err)
 {
 	struct stat st;
 
@@ -75,7 +75,7 @@ static int check_pods(const struct record *r, struct err *err)
 }
 
 /* Positive if it exists, 0 if not. */
-static int look_up(const struct record *r, const char *pod_uid, struct err *err)
+[[nodiscard]] static int look_up(const struct record *r, const char *pod_uid, struct err *err)
 {
 	char name[sizeof(PODS) + UID_MAX];
 	struct stat st;

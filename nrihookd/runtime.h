@@ -54,7 +54,7 @@ struct runtime {
 
 /* connector is what connector_start() returned for socket_path. All are borrowed and must stay;
  * index is two digits. */
-int runtime_init(struct runtime *r, uv_loop_t *loop, const char *socket_path, int connector,
+[[nodiscard]] int runtime_init(struct runtime *r, uv_loop_t *loop, const char *socket_path, int connector,
 	const char *index, const struct runtime_events *events, void *ctx, struct err *err);
 /* Connects and stays connected, as a plugin of this name. To be repeated freely. */
 void runtime_start(struct runtime *r, const char *plugin_name);

@@ -57,16 +57,16 @@ void ttrpc_feed(struct ttrpc_reader *r, const void *data, size_t len);
 /* The next whole message: 1 and *ret, borrowed until the reader is used again; 0 when more
  * bytes are needed; ERR_INVALID when it is longer than can be, after which the channel is of no
  * use. */
-int ttrpc_take(struct ttrpc_reader *r, struct ttrpc_message *ret, struct err *err);
+[[nodiscard]] int ttrpc_take(struct ttrpc_reader *r, struct ttrpc_message *ret, struct err *err);
 
 /* --- envelopes ---------------------------------------------------------------------------- */
 
 /* The payload goes into a buffer of the caller's, which is emptied first. */
-int ttrpc_request_decode(const struct ttrpc_message *message, ttrpc_pb_request_t *ret,
+[[nodiscard]] int ttrpc_request_decode(const struct ttrpc_message *message, ttrpc_pb_request_t *ret,
 	struct buf *payload, struct err *err);
 /* 0 when the call succeeded; otherwise the error is that of the peer's status, or that the
  * response cannot be read. The result is ignored. */
-int ttrpc_response_check(const struct ttrpc_message *message, struct err *err);
+[[nodiscard]] int ttrpc_response_check(const struct ttrpc_message *message, struct err *err);
 
 /* Each appends one message. */
 void ttrpc_put_request(struct buf *out, uint32_t stream, const ttrpc_pb_request_t *request,

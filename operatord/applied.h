@@ -10,4 +10,4 @@ int applied_wait(struct operatord *o);
 
 /* For --then-status: forks, and returns 0 in the child. If the child succeeds, the parent becomes
  * `statctl status`; otherwise it exits with status 1. Call it before the process is confined. */
-int applied_fork_status(struct err *err);
+[[nodiscard]] int applied_fork_status(struct err *err);

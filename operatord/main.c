@@ -69,7 +69,7 @@ static const struct cli cli = {
 	.n_options = ARRAY_SIZE(options_table),
 };
 
-static int check_options(const struct operator_options *options, struct err *err)
+[[nodiscard]] static int check_options(const struct operator_options *options, struct err *err)
 {
 	if ((options->cluster_config || options->then_status) && !options->wait_applied_s)
 		return err_set(err, ERR_INVALID, "--cluster-config and --then-status need --wait-applied");
@@ -84,7 +84,7 @@ static int check_options(const struct operator_options *options, struct err *err
 	return check_driver_name(options->names_driver, err);
 }
 
-static int confine(const struct operatord *o, struct err *err)
+[[nodiscard]] static int confine(const struct operatord *o, struct err *err)
 {
 	cleanup_strlist struct strlist dirs = {};
 

@@ -59,7 +59,7 @@ struct operatord {
 };
 
 /* The privileged phase: finds the API server and binds the socket for metrics. */
-int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_options *options,
+[[nodiscard]] int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_options *options,
 	struct err *err);
 void operatord_start(struct operatord *o);
 void operatord_stop(void *ctx);

@@ -83,7 +83,7 @@ static const struct cli cli = {
 	.n_options = ARRAY_SIZE(options_table),
 };
 
-static int confine(const struct statd *s, const struct privileges *privileges, struct err *err)
+[[nodiscard]] static int confine(const struct statd *s, const struct privileges *privileges, struct err *err)
 {
 	cleanup_strlist struct strlist dirs = {};
 
@@ -98,7 +98,7 @@ static int confine(const struct statd *s, const struct privileges *privileges, s
 }
 
 /* Leaves the cause of a failure for statctl. */
-static int open_as(struct statd *s, uv_loop_t *loop, const struct statd_options *o,
+[[nodiscard]] static int open_as(struct statd *s, uv_loop_t *loop, const struct statd_options *o,
 	struct identity *who, struct err *err)
 {
 	struct start_attempt attempt = start_attempt_begin(

@@ -33,7 +33,8 @@ static void on_lost(void *ctx, struct rpc_conn *conn UNUSED, const char *reason 
 	answer->conn = NULL;
 }
 
-static int send_file(uv_loop_t *loop, const struct statd_options *o, int fd, struct err *err)
+[[nodiscard]] static int send_file(
+	uv_loop_t *loop, const struct statd_options *o, int fd, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s/front.sock", o->runtime_dir);
 	const struct config_reload request = {.path = o->config};
@@ -59,7 +60,7 @@ static int send_file(uv_loop_t *loop, const struct statd_options *o, int fd, str
 	return answer.has_failed ? -1 : 0;
 }
 
-static int reload_file(const struct statd_options *o, struct err *err)
+[[nodiscard]] static int reload_file(const struct statd_options *o, struct err *err)
 {
 	cleanup_close int fd = open(o->config, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	uv_loop_t loop;

@@ -129,7 +129,7 @@ static void on_restored(struct statd *s)
 /* --- opening ------------------------------------------------------------------------------ */
 
 /* group is a name or number; NULL: use gid. */
-static int open_socket(
+[[nodiscard]] static int open_socket(
 	struct statd *s, enum statd_socket which, const char *group, gid_t gid, struct err *err)
 {
 	cleanup_free char *path =
@@ -145,7 +145,7 @@ static int open_socket(
 	return s->socket_fds[which] < 0 ? -1 : 0;
 }
 
-static int open_sockets(struct statd *s, gid_t front, struct err *err)
+[[nodiscard]] static int open_sockets(struct statd *s, gid_t front, struct err *err)
 {
 	const gid_t same = (gid_t)-1; /* the group of the process */
 
@@ -160,7 +160,7 @@ static int open_sockets(struct statd *s, gid_t front, struct err *err)
 }
 
 /* A Unix socket is for the same clients as query.sock. */
-static int open_metrics(struct statd *s, struct err *err)
+[[nodiscard]] static int open_metrics(struct statd *s, struct err *err)
 {
 	gid_t group = (gid_t)-1;
 
@@ -191,7 +191,7 @@ static void expect_peers(struct statd *s)
 }
 
 /* Without `given`, the usual name is used; if that has no ID, no user can have the role. */
-static int find_user(struct statd *s, enum peer_role role, const char *given, const char *usual,
+[[nodiscard]] static int find_user(struct statd *s, enum peer_role role, const char *given, const char *usual,
 	struct err *err)
 {
 	struct identity id;
@@ -203,7 +203,7 @@ static int find_user(struct statd *s, enum peer_role role, const char *given, co
 	return 0;
 }
 
-static int find_groups(struct statd *s, struct err *err)
+[[nodiscard]] static int find_groups(struct statd *s, struct err *err)
 {
 	for (int r = 0; r < PEER_DRAPLUGIND; r++) {
 		const char *program = peer_role_name((enum peer_role)r);
@@ -218,7 +218,7 @@ static int find_groups(struct statd *s, struct err *err)
 	return 0;
 }
 
-static int find_users(struct statd *s, struct err *err)
+[[nodiscard]] static int find_users(struct statd *s, struct err *err)
 {
 	if (find_user(s, PEER_DRAPLUGIND, s->options->draplugind_user, "netclaim-dra", err) < 0)
 		return -1;
@@ -228,7 +228,7 @@ static int find_users(struct statd *s, struct err *err)
 }
 
 /* The group front permits nrihookd to look up its pods in the state directory. */
-static int open_records(
+[[nodiscard]] static int open_records(
 	struct statd *s, const struct identity *who, gid_t front, struct err *err)
 {
 	const struct statd_options *o = s->options;

@@ -12,7 +12,7 @@ extern const struct privileges statd_privileges, statd_cluster_privileges;
 /* The privileged phase: opens configuration, store, records and sockets. The loop is only
  * stored; it is initialised after the process is confined. who: the user that the process
  * changes to, if it is root. */
-int statd_open(struct statd *s, uv_loop_t *loop, const struct statd_options *options,
+[[nodiscard]] int statd_open(struct statd *s, uv_loop_t *loop, const struct statd_options *options,
 	const struct identity *who, struct err *err);
 /* Starts working: determines the configuration, restores the allocations, then serves.
  * query.sock is served from the beginning, so that users can see what statd waits for. */

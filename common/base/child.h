@@ -17,7 +17,7 @@ typedef int child_main(int fd, void *ctx);
 
 /* Starts the child; the process must have one thread. From now on the kernel reaps the children
  * of this process. Returns the parent's end of the socket, or -1. */
-int child_start(child_main *run, void *ctx, struct err *err);
+[[nodiscard]] int child_start(child_main *run, void *ctx, struct err *err);
 
 /* Call in the child after it is confined and before it serves. Closes every inherited
  * descriptor except the standard ones and fd, and frees memory used during startup. Returns
@@ -32,7 +32,7 @@ size_t child_next(int fd, void *data, size_t size);
 
 /* Fills err with the reason why a request was not sent or its answer was lost. sys is the
  * errno, what completes "the process that". Returns -1. */
-int child_failed(int sys, const char *what, struct err *err);
+[[nodiscard]] int child_failed(int sys, const char *what, struct err *err);
 
 /* Sends one message with a descriptor, which the caller keeps, or -1 for none. Returns -1 and
  * errno if it was not sent; EPIPE: the other end is closed. */

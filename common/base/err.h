@@ -63,30 +63,30 @@ enum err_kind err_kind_parse(const char *name);
 enum err_kind err_kind_of_errno(int sys);
 
 /* Each returns -1, so that `return err_set(...)` reads well. err must not be NULL. */
-int err_set(struct err *err, enum err_kind kind, const char *fmt, ...)
+[[nodiscard]] int err_set(struct err *err, enum err_kind kind, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4), cold));
-int err_vset(struct err *err, enum err_kind kind, const char *fmt, va_list ap)
+[[nodiscard]] int err_vset(struct err *err, enum err_kind kind, const char *fmt, va_list ap)
 	__attribute__((format(printf, 3, 0), cold));
 /* Message is the text, then ": " and strerror(sys); the kind is err_kind_of_errno(sys). */
-int err_errno(struct err *err, int sys, const char *fmt, ...)
+[[nodiscard]] int err_errno(struct err *err, int sys, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4), cold));
 /* Puts "text: " before the present message. */
-int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+[[nodiscard]] int err_wrap(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 /* Adds a sentence with the cure, before the place, if it fits. A message that ends with a period
  * or a question mark has a cure already, and is not changed. */
-int err_advise(struct err *err, const char *cure);
+[[nodiscard]] int err_advise(struct err *err, const char *cure);
 /* Adds the text to the list in brackets at the end of the message, which may come from another
  * process. The text is left out if it does not fit: the cause and the cure matter more. */
-int err_locate(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+[[nodiscard]] int err_locate(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 /* As err_wrap(), if the text names a user's setting that could not be applied. If the kernel has
  * refused the value, the error becomes ERR_INVALID and gets the cure. */
-int err_wrap_setting(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+[[nodiscard]] int err_wrap_setting(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 #define CURE_OF_SETTING "Correct this setting in the network, or create the pod again with a corrected claim."
 
 /* For a field that is wrong: ERR_INVALID, and the text has the form "PATH: cause". */
-int err_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+[[nodiscard]] int err_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 /* As err_wrap(), if the text is the path of a field. */
-int err_wrap_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
+[[nodiscard]] int err_wrap_field(struct err *err, const char *fmt, ...) __attribute__((format(printf, 2, 3), cold));
 /* Whether the error's path is this one, or one below it. */
 bool err_is_at(const struct err *err, const char *path);
 /* The message from its path on, and what follows that path. Without a path both are the whole message. */
@@ -95,7 +95,7 @@ const char *err_after_path(const struct err *err);
 
 /* Puts "the node's kernel needs OPTION for this: " before the present message. Call it if err->sys
  * is the errno that the kernel returns without that option. docs/kernel.md lists the options. */
-int err_kernel_needs(struct err *err, const char *option);
+[[nodiscard]] int err_kernel_needs(struct err *err, const char *option);
 #define KERNEL_IPV6 "IPv6 (CONFIG_IPV6, and no ipv6.disable=1 on its command line)"
 
 void err_clear(struct err *err);

@@ -139,7 +139,7 @@ int file_draft_commit(struct file_draft *draft, mode_t mode, struct err *err)
 	return r;
 }
 
-static int write_whole(int dir_fd, const char *name, const void *data, size_t len, mode_t mode,
+[[nodiscard]] static int write_whole(int dir_fd, const char *name, const void *data, size_t len, mode_t mode,
 	bool unsynced, struct err *err)
 {
 	struct file_draft draft;

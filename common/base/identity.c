@@ -41,7 +41,7 @@ static bool is_user_name(const char *text)
 /* Finds a user by name or number. *ret is NULL, without an error, if a number has no entry or
  * number_suffices: that avoids loading the C library's name services, which would stay in
  * memory. */
-static int find_user(const char *text, bool number_suffices, uid_t *ret_uid,
+[[nodiscard]] static int find_user(const char *text, bool number_suffices, uid_t *ret_uid,
 	const struct passwd **ret, struct err *err)
 {
 	int64_t id;

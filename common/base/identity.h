@@ -14,9 +14,9 @@ struct identity {
 };
 
 /* Parses "name", "name:group", "uid" or "uid:gid"; sets joined to 0. */
-int identity_parse(const char *text, struct identity *ret, struct err *err);
+[[nodiscard]] int identity_parse(const char *text, struct identity *ret, struct err *err);
 /* The same for the user of a daemon. If text is "netclaim-dra" or "netclaim-nri" and the machine
  * has no such user, the result is the ID that the user has in the image, and a warning is logged. */
-int daemon_user_parse(const char *text, struct identity *ret, struct err *err);
+[[nodiscard]] int daemon_user_parse(const char *text, struct identity *ret, struct err *err);
 /* A group by name or number. */
-int group_parse(const char *text, gid_t *ret, struct err *err);
+[[nodiscard]] int group_parse(const char *text, gid_t *ret, struct err *err);

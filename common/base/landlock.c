@@ -114,7 +114,7 @@ static const struct {
 /* --- the ruleset -------------------------------------------------------------------------- */
 
 /* The version of the kernel's interface, or 0 and the reason in err. */
-static int find_version(struct err *err)
+[[nodiscard]] static int find_version(struct err *err)
 {
 	const long version = syscall(
 		SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
@@ -175,7 +175,7 @@ struct visit {
 	void *ctx;
 };
 
-static int visit_below(const struct visit *v, const struct file_rule *rule, const char *dir,
+[[nodiscard]] static int visit_below(const struct visit *v, const struct file_rule *rule, const char *dir,
 	const char *rest, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s%s", dir, rest);
@@ -184,7 +184,7 @@ static int visit_below(const struct visit *v, const struct file_rule *rule, cons
 }
 
 /* rest follows the place in the rule's path: "" or "/plugins". */
-static int visit_place(const struct visit *v, const struct file_rule *rule,
+[[nodiscard]] static int visit_place(const struct visit *v, const struct file_rule *rule,
 	const struct file_place *place, const char *rest, struct err *err)
 {
 	if (place->path && visit_below(v, rule, place->path, rest, err) < 0)
@@ -197,7 +197,7 @@ static int visit_place(const struct visit *v, const struct file_rule *rule,
 	return 0;
 }
 
-static int visit_rule(const struct visit *v, const struct file_rule *rule,
+[[nodiscard]] static int visit_rule(const struct visit *v, const struct file_rule *rule,
 	const struct file_place *places, struct err *err)
 {
 	const char *name = rule->path + 1, *end = strchr(name, '>');
@@ -214,7 +214,7 @@ static int visit_rule(const struct visit *v, const struct file_rule *rule,
 
 /* --- creating directories ----------------------------------------------------------------- */
 
-static int make_dir(void *ctx UNUSED, const struct file_rule *rule, int at, const char *path,
+[[nodiscard]] static int make_dir(void *ctx UNUSED, const struct file_rule *rule, int at, const char *path,
 	struct err *err)
 {
 	/* set the mode explicitly, because the umask restricts mkdirat() */
@@ -240,7 +240,7 @@ struct ruleset_in_work {
 	uint64_t handled;
 };
 
-static int add_path(
+[[nodiscard]] static int add_path(
 	void *ctx, const struct file_rule *rule, int at, const char *path, struct err *err)
 {
 	const struct ruleset_in_work *set = ctx;

@@ -66,7 +66,7 @@ void landlock_make_dirs(
  * outside this sandbox are refused too, and TCP and UDP unless uses_network. places ends with
  * an empty element, or is NULL. Returns 1 if nothing is confined because the kernel has no
  * Landlock or the container forbids it; err has the reason. */
-int landlock_confine(const struct file_rule *rules, size_t n_rules,
+[[nodiscard]] int landlock_confine(const struct file_rule *rules, size_t n_rules,
 	const struct file_place *places, bool uses_network, struct err *err);
 
 /* Appends a description of what the running kernel cannot block, such as "other programs'

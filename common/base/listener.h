@@ -26,7 +26,7 @@ struct listener *listener_new(
 /* Closes the socket; the callback is not called any more. listener may be NULL. */
 void listener_free(struct listener *listener);
 
-int socket_address(const char *path, struct sockaddr_un *ret, struct err *err);
+[[nodiscard]] int socket_address(const char *path, struct sockaddr_un *ret, struct err *err);
 /* Removes a socket whose process has ended, to make room for a new one. One that is served stays: then it
  * returns 1, and *ret_fd, which the caller closes, is the socket that has reached it. */
-int socket_remove_stale(const struct sockaddr_un *address, int *ret_fd, struct err *err);
+[[nodiscard]] int socket_remove_stale(const struct sockaddr_un *address, int *ret_fd, struct err *err);

@@ -78,7 +78,7 @@ static char *format_caps(uint64_t set)
 	return buf_take(&b);
 }
 
-static int read_caps(struct cap_sets *ret, struct err *err)
+[[nodiscard]] static int read_caps(struct cap_sets *ret, struct err *err)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
 	struct __user_cap_data_struct d[_LINUX_CAPABILITY_U32S_3] = {};
@@ -121,7 +121,7 @@ struct goal {
 	rlim_t max_fds;
 };
 
-static int set_goal(const struct privileges *p, const struct identity *who, struct goal *ret,
+[[nodiscard]] static int set_goal(const struct privileges *p, const struct identity *who, struct goal *ret,
 	struct err *err)
 {
 	struct cap_sets now;
@@ -156,7 +156,7 @@ static int set_goal(const struct privileges *p, const struct identity *who, stru
 
 /* Keeps a lower limit that is already set; the table's limit is what the daemon may need under
  * full load. */
-static int limit_fds(struct goal *goal, struct err *err)
+[[nodiscard]] static int limit_fds(struct goal *goal, struct err *err)
 {
 	struct rlimit now, limit;
 	int probe;
@@ -182,7 +182,7 @@ static int limit_fds(struct goal *goal, struct err *err)
 	return 0;
 }
 
-static int limit_resources(struct goal *goal, struct err *err)
+[[nodiscard]] static int limit_resources(struct goal *goal, struct err *err)
 {
 	const struct rlimit none = {0, 0};
 
@@ -193,7 +193,7 @@ static int limit_resources(struct goal *goal, struct err *err)
 	return 0;
 }
 
-static int lock_capabilities(const struct goal *goal, struct err *err)
+[[nodiscard]] static int lock_capabilities(const struct goal *goal, struct err *err)
 {
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		return err_errno(err, errno, "PR_SET_NO_NEW_PRIVS");
@@ -208,7 +208,7 @@ static int lock_capabilities(const struct goal *goal, struct err *err)
 	return 0;
 }
 
-static int take_identity(const struct goal *goal, struct err *err)
+[[nodiscard]] static int take_identity(const struct goal *goal, struct err *err)
 {
 	if (!goal->as_root)
 		return 0;
@@ -223,7 +223,7 @@ static int take_identity(const struct goal *goal, struct err *err)
 }
 
 /* An empty inheritable set also empties the ambient set (capabilities(7)). */
-static int take_caps(const struct privileges *p, struct err *err)
+[[nodiscard]] static int take_caps(const struct privileges *p, struct err *err)
 {
 	capng_clear(CAPNG_SELECT_CAPS);
 	for (size_t i = 0; i < p->n_caps; i++)
@@ -236,7 +236,7 @@ static int take_caps(const struct privileges *p, struct err *err)
 	return 0;
 }
 
-static int forbid_dump(struct err *err)
+[[nodiscard]] static int forbid_dump(struct err *err)
 {
 	if (prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) < 0)
 		return err_errno(err, errno, "PR_SET_DUMPABLE");
@@ -245,13 +245,13 @@ static int forbid_dump(struct err *err)
 
 /* --- verification ------------------------------------------------------------------------- */
 
-static int differs(struct err *err, const char *what, uint64_t is, uint64_t should)
+[[nodiscard]] static int differs(struct err *err, const char *what, uint64_t is, uint64_t should)
 {
 	return err_set(err, ERR_INTERNAL, "%s is %llu after it was set to %llu", what,
 		(unsigned long long)is, (unsigned long long)should);
 }
 
-static int verify_set(const char *what, uint64_t is, uint64_t should, struct err *err)
+[[nodiscard]] static int verify_set(const char *what, uint64_t is, uint64_t should, struct err *err)
 {
 	cleanup_free char *is_names = format_caps(is);
 	cleanup_free char *should_names = format_caps(should);
@@ -262,7 +262,7 @@ static int verify_set(const char *what, uint64_t is, uint64_t should, struct err
 		is_names, should_names);
 }
 
-static int verify_caps(const struct goal *goal, struct err *err)
+[[nodiscard]] static int verify_caps(const struct goal *goal, struct err *err)
 {
 	struct cap_sets now;
 
@@ -278,7 +278,7 @@ static int verify_caps(const struct goal *goal, struct err *err)
 	return 0;
 }
 
-static int verify_joined(gid_t joined, struct err *err)
+[[nodiscard]] static int verify_joined(gid_t joined, struct err *err)
 {
 	gid_t group = 0;
 	const int n = getgroups(1, &group); /* more than one is an error */
@@ -288,7 +288,7 @@ static int verify_joined(gid_t joined, struct err *err)
 	return 0;
 }
 
-static int verify_identity(const struct goal *goal, struct err *err)
+[[nodiscard]] static int verify_identity(const struct goal *goal, struct err *err)
 {
 	uid_t r, e, s;
 	gid_t rg, eg, sg;
@@ -304,7 +304,7 @@ static int verify_identity(const struct goal *goal, struct err *err)
 	return goal->as_root ? verify_joined(goal->id.joined, err) : 0;
 }
 
-static int verify_prctl(int option, const char *what, int should, struct err *err)
+[[nodiscard]] static int verify_prctl(int option, const char *what, int should, struct err *err)
 {
 	int is = prctl(option, 0, 0, 0, 0);
 
@@ -313,7 +313,7 @@ static int verify_prctl(int option, const char *what, int should, struct err *er
 	return is == should ? 0 : differs(err, what, (uint64_t)is, (uint64_t)should);
 }
 
-static int verify_limit(int resource, const char *what, rlim_t should, struct err *err)
+[[nodiscard]] static int verify_limit(int resource, const char *what, rlim_t should, struct err *err)
 {
 	struct rlimit now;
 
@@ -324,7 +324,7 @@ static int verify_limit(int resource, const char *what, rlim_t should, struct er
 	return now.rlim_max == should ? 0 : differs(err, what, now.rlim_max, should);
 }
 
-static int verify(const struct goal *goal, struct err *err)
+[[nodiscard]] static int verify(const struct goal *goal, struct err *err)
 {
 	if (verify_identity(goal, err) < 0 || verify_caps(goal, err) < 0 ||
 		verify_prctl(PR_GET_NO_NEW_PRIVS, "no_new_privs", 1, err) < 0 ||

@@ -43,7 +43,7 @@ struct privileges {
  * in the table, and fails if a capability of the table is missing. Unless own_user, only the
  * group of who is used; with NULL the group does not change. Errors: ERR_UNAVAILABLE for a missing
  * capability, ERR_INVALID if own_user would be root. */
-int privileges_drop(const struct privileges *p, const struct identity *who, struct err *err);
+[[nodiscard]] int privileges_drop(const struct privileges *p, const struct identity *who, struct err *err);
 /* Step "confine": applies the rules for files, then the system call filter. Call it last before
  * uv_loop_init(). places gives the directories that the rules' paths begin with: PLACES(), or
  * NULL. Without Landlock it logs a warning, and only the filter, capabilities and user confine
@@ -58,9 +58,9 @@ int privileges_drop(const struct privileges *p, const struct identity *who, stru
  * list has no call that opens or changes a file, or starts a process. An unknown name of a
  * system call is ERR_INTERNAL. Sanitized builds have neither rules nor filter, and log a
  * warning. */
-int privileges_confine(const struct privileges *p, const struct file_place *places, struct err *err);
+[[nodiscard]] int privileges_confine(const struct privileges *p, const struct file_place *places, struct err *err);
 /* Both, for a process that changes its user: the directories of its rules are created first, while it may be root. */
-int privileges_drop_and_confine(const struct privileges *p, const struct identity *who,
+[[nodiscard]] int privileges_drop_and_confine(const struct privileges *p, const struct identity *who,
 	const struct file_place *places, struct err *err);
 /* What privileges_confine() could not block on this kernel, as text for people; NULL:
  * nothing. */

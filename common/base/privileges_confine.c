@@ -121,7 +121,7 @@ static const char *const deadly_syscalls[] = {"add_key", "bpf", "execve", "execv
 
 /* A call that this architecture lacks is not an error. A name that libseccomp does not know is
  * a mistake in a table. */
-static int add_rule(scmp_filter_ctx filter, uint32_t action, const char *name,
+[[nodiscard]] static int add_rule(scmp_filter_ctx filter, uint32_t action, const char *name,
 	const struct scmp_arg_cmp *arg, struct err *err)
 {
 	int nr = seccomp_syscall_resolve_name(name), r;
@@ -135,7 +135,7 @@ static int add_rule(scmp_filter_ctx filter, uint32_t action, const char *name,
 }
 
 /* Adds the calls that the table does not name itself. */
-static int add_list(scmp_filter_ctx filter, const struct privileges *p, uint32_t action,
+[[nodiscard]] static int add_list(scmp_filter_ctx filter, const struct privileges *p, uint32_t action,
 	const char *const *names, struct err *err)
 {
 	for (; *names; names++)
@@ -144,7 +144,7 @@ static int add_list(scmp_filter_ctx filter, const struct privileges *p, uint32_t
 	return 0;
 }
 
-static int add_rdma(scmp_filter_ctx filter, struct err *err)
+[[nodiscard]] static int add_rdma(scmp_filter_ctx filter, struct err *err)
 {
 	const struct scmp_arg_cmp args[] = {{0, SCMP_CMP_EQ, AF_NETLINK, 0}, {2, SCMP_CMP_EQ, NETLINK_RDMA, 0}};
 	const int r = seccomp_rule_add_array(filter, SCMP_ACT_ALLOW, SCMP_SYS(socket), ARRAY_SIZE(args), args);
@@ -152,7 +152,7 @@ static int add_rdma(scmp_filter_ctx filter, struct err *err)
 	return r < 0 ? err_errno(err, -r, "system call \"socket\"") : 0;
 }
 
-static int add_narrow(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
+[[nodiscard]] static int add_narrow(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
 {
 	const struct scmp_arg_cmp ethtool = {1, SCMP_CMP_EQ, SIOCETHTOOL, 0};
 	/* abort() and assert() raise a signal in this process; other processes of the user must
@@ -171,7 +171,7 @@ static int add_narrow(scmp_filter_ctx filter, const struct privileges *p, struct
 	return add_rule(filter, SCMP_ACT_ALLOW, "tgkill", &self, err);
 }
 
-static int add_reading(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
+[[nodiscard]] static int add_reading(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
 {
 	if (!p->reads_files)
 		return 0;
@@ -180,7 +180,7 @@ static int add_reading(scmp_filter_ctx filter, const struct privileges *p, struc
 	return add_rule(filter, SCMP_ACT_ALLOW, reading_openat.name, &reading_openat.arg, err);
 }
 
-static int add_named(scmp_filter_ctx filter, const char *name, struct err *err)
+[[nodiscard]] static int add_named(scmp_filter_ctx filter, const char *name, struct err *err)
 {
 	bool is_narrow = false;
 
@@ -196,7 +196,7 @@ static int add_named(scmp_filter_ctx filter, const char *name, struct err *err)
 	return is_narrow ? 0 : add_rule(filter, SCMP_ACT_ALLOW, name, NULL, err);
 }
 
-static int add_table(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
+[[nodiscard]] static int add_table(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
 {
 	for (size_t i = 0; i < p->n_syscalls; i++)
 		if (add_named(filter, p->syscalls[i], err) < 0)
@@ -204,7 +204,7 @@ static int add_table(scmp_filter_ctx filter, const struct privileges *p, struct 
 	return 0;
 }
 
-static int add_rules(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
+[[nodiscard]] static int add_rules(scmp_filter_ctx filter, const struct privileges *p, struct err *err)
 {
 	if (add_table(filter, p, err) < 0 || add_list(filter, p, SCMP_ACT_ALLOW, common_syscalls, err) < 0 ||
 		add_narrow(filter, p, err) < 0 || add_reading(filter, p, err) < 0 ||
@@ -213,7 +213,7 @@ static int add_rules(scmp_filter_ctx filter, const struct privileges *p, struct 
 	return add_list(filter, p, SCMP_ACT_KILL_PROCESS, deadly_syscalls, err);
 }
 
-static int load(scmp_filter_ctx filter, struct err *err)
+[[nodiscard]] static int load(scmp_filter_ctx filter, struct err *err)
 {
 	int r = seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_KILL_PROCESS);
 
@@ -224,7 +224,7 @@ static int load(scmp_filter_ctx filter, struct err *err)
 	return 0;
 }
 
-static int confine_files(const struct privileges *p, const struct file_place *places, struct err *err)
+[[nodiscard]] static int confine_files(const struct privileges *p, const struct file_place *places, struct err *err)
 {
 	int r;
 

@@ -44,7 +44,7 @@ static const struct {
 	{"Ei", {0, 60}},
 };
 
-static int refuse(const char *text, const char *why, struct err *err)
+[[nodiscard]] static int refuse(const char *text, const char *why, struct err *err)
 {
 	char shown[QUANTITY_MAX_TEXT + 1];
 

@@ -20,6 +20,6 @@ struct quantity {
 
 /* A fraction of a billionth is rounded up, as the API does. ERR_INVALID: it is none, or negative,
  * or too large or too long. */
-int quantity_parse(const char *text, struct quantity *ret, struct err *err);
+[[nodiscard]] int quantity_parse(const char *text, struct quantity *ret, struct err *err);
 /* Less than, equal to or greater than 0. */
 int quantity_compare(struct quantity a, struct quantity b);

@@ -8,7 +8,7 @@
 #include <unistd.h>
 #include <unistr.h>
 
-static int refuse_size(const char *name, size_t max_bytes, struct err *err)
+[[nodiscard]] static int refuse_size(const char *name, size_t max_bytes, struct err *err)
 {
 	const bool is_mib = max_bytes % (1u << 20) == 0;
 
@@ -77,7 +77,7 @@ static bool from_utf8(const struct buf *text, struct buf *to)
 	return true;
 }
 
-static int refuse_nul(const char *name, const struct buf *text, struct err *err)
+[[nodiscard]] static int refuse_nul(const char *name, const struct buf *text, struct err *err)
 {
 	const size_t at = strlen(text->data);
 	unsigned line = 1;

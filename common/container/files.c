@@ -12,7 +12,7 @@
 #define SET_PATH(files, which, ...)                                                            \
 	(void)snprintf((files)->v[which].path, DEVICE_FILE_SIZE, __VA_ARGS__)
 
-static int open_function(int sys_fd, const char *addr, struct err *err)
+[[nodiscard]] static int open_function(int sys_fd, const char *addr, struct err *err)
 {
 	cleanup_free char *path = xasprintf(PCI_DEVICES "/%s", addr);
 	cleanup_close int device = sysfs_open_dir(sys_fd, path, err);
@@ -28,7 +28,7 @@ static int open_function(int sys_fd, const char *addr, struct err *err)
 /* --- VFIO --------------------------------------------------------------------------------- */
 
 /* The file of a group without an IOMMU has the usual name in the container, as with the SR-IOV device plugin. */
-static int find_vfio(int sys_fd, int device, const struct device_access *access,
+[[nodiscard]] static int find_vfio(int sys_fd, int device, const struct device_access *access,
 	struct device_files *ret, struct err *err)
 {
 	char driver[PCI_TEXT_SIZE];
@@ -57,7 +57,7 @@ static int find_vfio(int sys_fd, int device, const struct device_access *access,
 
 /* --- RDMA --------------------------------------------------------------------------------- */
 
-static int find_rdma(int sys_fd, int device, const struct device_access *access,
+[[nodiscard]] static int find_rdma(int sys_fd, int device, const struct device_access *access,
 	struct device_files *ret, struct err *err)
 {
 	struct rdma_files files;

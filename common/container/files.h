@@ -30,5 +30,5 @@ struct device_files {
 };
 
 /* sys_fd: the root of sysfs. */
-int device_files_find(int sys_fd, const struct device_access *access, struct device_files *ret,
-	struct err *err);
+[[nodiscard]] int device_files_find(int sys_fd, const struct device_access *access,
+	struct device_files *ret, struct err *err);

@@ -44,10 +44,10 @@ void kube_log_retry(struct kube *kube, const struct kube_error *error, const cha
 
 /* What libcurl and its TLS library read from files of the system, once: to be called while the
  * process is still privileged and has one thread. Repeated it does nothing. */
-int kube_global_init(struct err *err);
+[[nodiscard]] int kube_global_init(struct err *err);
 /* For a daemon that is not confined yet: reads the kubeconfig, or without one the service account, starts the
  * reader of certificates and calls kube_global_init(). advice ends the message if there is neither. */
-int kube_open_access(const char *kubeconfig, const char *context, const char *service_account_dir,
+[[nodiscard]] int kube_open_access(const char *kubeconfig, const char *context, const char *service_account_dir,
 	const char *advice, struct kube_access *ret, struct err *err);
 
 /* What the confined process needs beyond the common system calls, for a table of privileges:

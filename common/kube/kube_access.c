@@ -91,7 +91,7 @@ struct place {
 };
 
 /* "FILE:LINE: clusters[1].cluster.server: what is wrong" */
-static int refuse(const struct place *at, const char *field, struct err *err, const char *fmt,
+[[nodiscard]] static int refuse(const struct place *at, const char *field, struct err *err, const char *fmt,
 	...) __attribute__((format(printf, 4, 5), cold));
 
 static int refuse(
@@ -175,7 +175,7 @@ int kube_access_read_pem(int fd, char **ret, struct err *err)
 }
 
 /* The caller wipes it. */
-static int read_file(const char *path, char **ret, struct err *err)
+[[nodiscard]] static int read_file(const char *path, char **ret, struct err *err)
 {
 	cleanup_close int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
@@ -198,7 +198,7 @@ static char *resolve(const struct doc *doc, const char *path)
 
 /* What the field "X" (a file) or "X-data" (base64, which wins) holds; NULL when there is
  * neither. An empty one counts as none. */
-static int load_pem(const struct place *at, const char *field, const char *file,
+[[nodiscard]] static int load_pem(const struct place *at, const char *field, const char *file,
 	const char *data, char **ret, char **ret_path, struct err *err)
 {
 	cleanup_free char *data_field = xasprintf("%s-data", field), *path = NULL;
@@ -257,7 +257,7 @@ static char *parse_server(const char *text, const char **ret_wrong)
 	return xasprintf("https://%.*s", (int)len, text);
 }
 
-static int take_cluster(const struct place *at, const struct cluster *c,
+[[nodiscard]] static int take_cluster(const struct place *at, const struct cluster *c,
 	struct kube_access *ret, struct err *err)
 {
 	const char *wrong = NULL;
@@ -307,7 +307,7 @@ static bool is_set(const json_t *node)
 	return node && !json_is_null(node);
 }
 
-static int take_user(
+[[nodiscard]] static int take_user(
 	const struct place *at, const struct user *u, struct kube_access *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(foreign); i++)
@@ -342,7 +342,7 @@ struct files {
 };
 
 /* Finds the first entry of that name in the list of that name. */
-static int find_entry(const struct files *files, const char *list, const char *name,
+[[nodiscard]] static int find_entry(const struct files *files, const char *list, const char *name,
 	struct place *ret, struct err *err)
 {
 	for (size_t file = 0; file < files->n; file++) {
@@ -359,7 +359,7 @@ static int find_entry(const struct files *files, const char *list, const char *n
 }
 
 /* Decodes the entry's field that has the record's name: "context", ... Only a user can be empty. */
-static int read_entry(const struct files *files, const struct rec_desc *desc, const char *name,
+[[nodiscard]] static int read_entry(const struct files *files, const struct rec_desc *desc, const char *name,
 	struct place *ret_at, void *rec, struct err *err)
 {
 	cleanup_free char *list = xasprintf("%ss", desc->name);
@@ -377,7 +377,7 @@ static int read_entry(const struct files *files, const struct rec_desc *desc, co
 	return rec_decode(desc, node, REC_LENIENT, ret_at->path, doc_source(ret_at->doc), rec, err);
 }
 
-static int use_context(
+[[nodiscard]] static int use_context(
 	const struct files *files, const char *name, struct kube_access *ret, struct err *err)
 {
 	struct context context = {};
@@ -403,7 +403,7 @@ static int use_context(
 }
 
 /* Sets *context to the file's current-context, unless it is set already. */
-static int read_top(const struct doc *doc, char **context, struct err *err)
+[[nodiscard]] static int read_top(const struct doc *doc, char **context, struct err *err)
 {
 	const struct place top = {.doc = doc, .node = doc_root(doc)};
 	struct kubeconfig config = {};
@@ -417,7 +417,7 @@ static int read_top(const struct doc *doc, char **context, struct err *err)
 	return r;
 }
 
-static int decode_files(
+[[nodiscard]] static int decode_files(
 	const struct files *files, const char *wanted, struct kube_access *ret, struct err *err)
 {
 	const struct place top = {.doc = files->docs[0], .node = doc_root(files->docs[0])};
@@ -446,7 +446,7 @@ int kube_access_decode(
 }
 
 /* Returns 1 and fills err if the file is empty. */
-static int read_kubeconfig(const char *path, struct doc **ret, struct err *err)
+[[nodiscard]] static int read_kubeconfig(const char *path, struct doc **ret, struct err *err)
 {
 	static const char *const kinds[] = {"Config", NULL};
 	cleanup_manifest struct manifest m = {};

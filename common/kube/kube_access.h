@@ -41,36 +41,36 @@ struct kube_access {
  * or auth-provider plugin, user name and password, impersonation, insecure-skip-tls-verify, a
  * proxy-url, a server that is not https. ERR_NOT_FOUND when the file is not there. *ret is
  * overwritten. */
-int kube_access_file(
+[[nodiscard]] int kube_access_file(
 	const char *path, const char *context, struct kube_access *ret, struct err *err);
 
 /* The same of the files in a value of KUBECONFIG, "a:b". Those that do not exist are passed over.
  * The first file that has a current-context, or an entry of a name, decides. */
-int kube_access_merged(const char *paths, struct kube_access *ret, struct err *err);
+[[nodiscard]] int kube_access_merged(const char *paths, struct kube_access *ret, struct err *err);
 
 /* The same of a document that is at hand. */
 struct doc;
-int kube_access_decode(
+[[nodiscard]] int kube_access_decode(
 	const struct doc *doc, const char *context, struct kube_access *ret, struct err *err);
 
 #define KUBE_SERVICE_ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
 /* From KUBERNETES_SERVICE_HOST and _PORT and the service account's directory (NULL: the usual
  * one). ERR_NOT_FOUND when this is no container of a cluster. *ret is overwritten. */
-int kube_access_in_cluster(const char *directory, struct kube_access *ret, struct err *err);
+[[nodiscard]] int kube_access_in_cluster(const char *directory, struct kube_access *ret, struct err *err);
 
 /* When the process is root, which it will not stay, and files have names: starts the reader
  * (kube_reader.h). To be called before privileges are dropped, with one thread. */
-int kube_access_start_reader(struct kube_access *access, struct err *err);
+[[nodiscard]] int kube_access_start_reader(struct kube_access *access, struct err *err);
 /* Adds the directories of files that the client itself opens again: the token's, those of
  * certificates unless there is a reader, and what /etc/resolv.conf links to. */
 void kube_access_dirs(const struct kube_access *access, struct strlist *dirs);
 
 /* The text of a regular file that is open, for kube_secret_free(). ERR_INVALID: it is none, or too
  * long. */
-int kube_secret_read(int fd, size_t max_bytes, char **ret, struct err *err);
+[[nodiscard]] int kube_secret_read(int fd, size_t max_bytes, char **ret, struct err *err);
 /* The same; ERR_INVALID: there is no PEM in it. */
-int kube_access_read_pem(int fd, char **ret, struct err *err);
+[[nodiscard]] int kube_access_read_pem(int fd, char **ret, struct err *err);
 void kube_secret_free(char *text); /* wiped; NULL is fine */
 
 void kube_access_fini(struct kube_access *access); /* keys are wiped */

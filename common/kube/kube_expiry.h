@@ -24,7 +24,8 @@ struct token_claims {
 };
 
 /* ERR_INVALID if the token is no JWT, or longer than KUBE_TOKEN_MAX_BYTES; *ret is zeroed then. */
-int token_claims_parse(const char *token, struct token_claims *ret, struct err *err);
+[[nodiscard]] int token_claims_parse(
+	const char *token, struct token_claims *ret, struct err *err);
 void token_claims_fini(struct token_claims *claims);
 #define cleanup_token_claims __attribute__((cleanup(token_claims_fini)))
 /* Whether it is a ServiceAccount's token that expires and is bound to a Node, not to a pod. */
@@ -32,4 +33,4 @@ bool token_claims_bind_node(const struct token_claims *claims);
 
 /* The end of the first certificate in a PEM text, in seconds of the wall clock. ERR_INVALID if it
  * has none, or that is malformed. */
-int certificate_expiry(const char *pem, int64_t *ret_expires_s, struct err *err);
+[[nodiscard]] int certificate_expiry(const char *pem, int64_t *ret_expires_s, struct err *err);

@@ -37,7 +37,7 @@ void kube_credentials_fini(struct kube_credentials *c)
 
 /* --- one file ----------------------------------------------------------------------------- */
 
-static int open_directly(const char *path, struct err *err)
+[[nodiscard]] static int open_directly(const char *path, struct err *err)
 {
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
@@ -54,7 +54,7 @@ static void take_late(struct kube_files *f, struct err *err)
 }
 
 /* One request at a time: which of several has no answer would not be known. */
-static int open_by_reader(struct kube_files *f, unsigned file, struct err *err)
+[[nodiscard]] static int open_by_reader(struct kube_files *f, unsigned file, struct err *err)
 {
 	struct kube_reader *reader = f->access->reader;
 	struct pollfd answer = {.fd = kube_reader_fd(reader), .events = POLLIN};
@@ -91,7 +91,7 @@ static void on_reader_ready(
 	socket_set_free(take_ptr(f->reader));
 }
 
-static int read_file(struct kube_files *f, unsigned file, char **ret, struct err *err)
+[[nodiscard]] static int read_file(struct kube_files *f, unsigned file, char **ret, struct err *err)
 {
 	cleanup_close int fd = f->access->reader ? open_by_reader(f, file, err)
 						 : open_directly(f->access->files[file], err);

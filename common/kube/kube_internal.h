@@ -94,7 +94,7 @@ json_t *kube_transfer_json(const struct kube_transfer *t, struct kube_error *ret
 /* --- kube_wire.c: a transfer and its easy handle ------------------------------------------ */
 
 /* Puts it on the link's multi handle. ERR_UNAVAILABLE when there is no token. */
-int kube_wire_attach(struct kube_transfer *t, struct kube_link *link, struct err *err);
+[[nodiscard]] int kube_wire_attach(struct kube_transfer *t, struct kube_link *link, struct err *err);
 void kube_wire_detach(struct kube_transfer *t);
 /* Before the link's multi handle goes. */
 void kube_wire_end(struct kube_link *link);
@@ -175,7 +175,7 @@ struct kube {
 	char *host_name, *port;
 };
 
-int kube_wire_init(struct kube *kube, struct err *err);
+[[nodiscard]] int kube_wire_init(struct kube *kube, struct err *err);
 void kube_wire_fini(struct kube *kube);
 
 void kube_watch_abandon(struct kube_watch *watch);

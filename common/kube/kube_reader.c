@@ -59,7 +59,7 @@ struct files {
 	size_t n_paths;
 };
 
-static int confine(const struct files *files, struct err *err)
+[[nodiscard]] static int confine(const struct files *files, struct err *err)
 {
 	cleanup_strlist struct strlist dirs = {};
 
@@ -108,7 +108,7 @@ int kube_reader_fd(const struct kube_reader *reader)
 	return reader->ended ? -1 : reader->fd;
 }
 
-static int has_failed(struct kube_reader *reader, int sys, struct err *err)
+[[nodiscard]] static int has_failed(struct kube_reader *reader, int sys, struct err *err)
 {
 	reader->ended |= sys == EPIPE;
 	return child_failed(sys, "opens it", err);

@@ -31,7 +31,7 @@ void kube_reader_free(struct kube_reader *reader);
 /* Readable when an answer is there. -1: the child has ended. */
 int kube_reader_fd(const struct kube_reader *reader);
 /* Asks for a file. Answers come in the order of the requests. -1: there will be none. */
-int kube_reader_ask(struct kube_reader *reader, unsigned path, struct err *err);
+[[nodiscard]] int kube_reader_ask(struct kube_reader *reader, unsigned path, struct err *err);
 /* An answer. 0: *ret_fd is the file, the caller's; 1: there is none yet; -1: the file could not be
  * opened, or the child has ended. */
-int kube_reader_take(struct kube_reader *reader, int *ret_fd, struct err *err);
+[[nodiscard]] int kube_reader_take(struct kube_reader *reader, int *ret_fd, struct err *err);

@@ -48,7 +48,7 @@ int kube_token_check(const char *text, struct err *err)
 	return 0;
 }
 
-static int read_text(int fd, char **ret, struct err *err)
+[[nodiscard]] static int read_text(int fd, char **ret, struct err *err)
 {
 	size_t len;
 
@@ -62,7 +62,7 @@ static int read_text(int fd, char **ret, struct err *err)
 	return -1;
 }
 
-static int read_file(struct kube_token *token, char **ret, struct err *err)
+[[nodiscard]] static int read_file(struct kube_token *token, char **ret, struct err *err)
 {
 	cleanup_close int fd = open(token->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 	struct stat st;

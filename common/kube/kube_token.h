@@ -30,9 +30,9 @@ struct kube_token {
 /* Sees to it that value is what the file has now. The file is looked at each time and read when
  * it has changed, at least once a minute, or always with force. With an old value at hand a
  * file that cannot be read is no failure, but logged. Errors: ERR_UNAVAILABLE. */
-int kube_token_refresh(struct kube_token *token, bool force, struct err *err);
+[[nodiscard]] int kube_token_refresh(struct kube_token *token, bool force, struct err *err);
 /* Copies a token that was obtained with value. NULL: value is sent again. */
 void kube_token_set_successor(struct kube_token *token, const char *successor);
 /* Whether the text can go into a header field as it stands. Errors: ERR_UNAVAILABLE. */
-int kube_token_check(const char *text, struct err *err);
+[[nodiscard]] int kube_token_check(const char *text, struct err *err);
 void kube_token_fini(struct kube_token *token); /* wiped */

@@ -371,7 +371,7 @@ static char *url_part(CURLU *url, CURLUPart what, unsigned flags)
 	return copy;
 }
 
-static int place_parse(const char *server, struct place *ret, struct err *err)
+[[nodiscard]] static int place_parse(const char *server, struct place *ret, struct err *err)
 {
 	CURLU *url = curl_url();
 	CURLUcode code;

@@ -120,7 +120,8 @@ static void add_setting(struct new_bond *to, int attr, bool is_set, int64_t valu
 }
 
 /* What the claim does not set would have the default of the node's module. */
-static int create_bond(struct nl *pod, const struct device_attach *a, struct err *err)
+[[nodiscard]] static int create_bond(
+	struct nl *pod, const struct device_attach *a, struct err *err)
 {
 	const struct device_config *config = a->allocation->config;
 	const struct bond_options *o = config->bond;
@@ -144,8 +145,8 @@ static int create_bond(struct nl *pod, const struct device_attach *a, struct err
 }
 
 /* By its member first, because the pod may have renamed it. Returns 1 if there is none. */
-static int find_bond(struct nl *pod, const char *name, const struct link_info *member,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_bond(struct nl *pod, const char *name,
+	const struct link_info *member, struct link_info *ret, struct err *err)
 {
 	if (member->master && nl_link_get_by_index(pod, (int)member->master, ret, err) == 0 &&
 		is_made_bond(ret))
@@ -160,15 +161,15 @@ static int find_bond(struct nl *pod, const char *name, const struct link_info *m
 
 /* igbvf cannot add the bond's VLAN 0 if its port was reset while the function was down: EINVAL. The
  * failed attempt closes the function, which resets it (igbvf_down()). */
-static int enslave(struct nl *pod, int member, int bond, struct err *err)
+[[nodiscard]] static int enslave(struct nl *pod, int member, int bond, struct err *err)
 {
 	if (nl_link_set_master(pod, member, bond, err) == 0)
 		return 0;
 	return err->sys == EINVAL ? nl_link_set_master(pod, member, bond, err) : -1;
 }
 
-static int join(struct nl *pod, const struct link_info *member, const struct link_info *bond,
-	struct err *err)
+[[nodiscard]] static int join(struct nl *pod, const struct link_info *member,
+	const struct link_info *bond, struct err *err)
 {
 	const bool has_joined = member->master == (uint32_t)bond->ifindex;
 	int rc;
@@ -181,9 +182,9 @@ static int join(struct nl *pod, const struct link_info *member, const struct lin
 }
 
 /* The bond is read again: it has the MAC address of a member now. */
-static int set_bond_up(const struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, int ifindex, struct device_attach_result *ret,
-	struct err *err)
+[[nodiscard]] static int set_bond_up(const struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, int ifindex,
+	struct device_attach_result *ret, struct err *err)
 {
 	static const struct link_origin no_origin;
 	cleanup_link_info struct link_info bond = {};
@@ -198,9 +199,10 @@ static int set_bond_up(const struct manager_device *d, const struct device_attac
 }
 
 /* own: the answer for the member's link. */
-static int add_to_bond(const struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, const struct device_attach_result *own,
-	struct device_attach_result *ret, struct err *err)
+[[nodiscard]] static int add_to_bond(const struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends,
+	const struct device_attach_result *own, struct device_attach_result *ret,
+	struct err *err)
 {
 	const bool is_the_pods = own->was_there.v && a->may_be_there.v;
 	cleanup_link_info struct link_info member = {}, bond = {};

@@ -9,7 +9,8 @@
 #include "common/manager/manager.h"
 
 /* a->if_name and ret->if_name are the bond's. */
-int bond_member_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct device_attach_result *ret, struct err *err);
-int bond_member_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct err *err);
+[[nodiscard]] int bond_member_attach(void *ctx, struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends,
+	struct device_attach_result *ret, struct err *err);
+[[nodiscard]] int bond_member_detach(void *ctx, struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, struct err *err);

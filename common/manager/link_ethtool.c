@@ -36,7 +36,7 @@ static struct ethtool_number truth(const char *name, int attr, struct rec_bool v
 		.name = name, .attr = attr, .is_byte = true, .is_wanted = v.set, .value = v.v};
 }
 
-static int set_numbers(const struct setting *s, enum ethtool_group group, const char *option,
+[[nodiscard]] static int set_numbers(const struct setting *s, enum ethtool_group group, const char *option,
 	struct ethtool_number *v, size_t n, struct err *err)
 {
 	struct ethtool_number asked[MAX_NUMBERS];
@@ -52,7 +52,7 @@ static int set_numbers(const struct setting *s, enum ethtool_group group, const 
 	return 0;
 }
 
-static int set_channels(
+[[nodiscard]] static int set_channels(
 	const struct setting *s, const struct channel_options *o, struct err *err)
 {
 	struct ethtool_number v[] = {
@@ -65,7 +65,7 @@ static int set_channels(
 	return set_numbers(s, ETHTOOL_CHANNELS, "channels", v, ARRAY_SIZE(v), err);
 }
 
-static int set_rings(const struct setting *s, const struct ring_options *o, struct err *err)
+[[nodiscard]] static int set_rings(const struct setting *s, const struct ring_options *o, struct err *err)
 {
 	struct ethtool_number v[] = {
 		number("rx", ETHTOOL_A_RINGS_RX, o->rx),
@@ -77,7 +77,7 @@ static int set_rings(const struct setting *s, const struct ring_options *o, stru
 	return set_numbers(s, ETHTOOL_RINGS, "rings", v, ARRAY_SIZE(v), err);
 }
 
-static int set_coalesce(
+[[nodiscard]] static int set_coalesce(
 	const struct setting *s, const struct coalesce_options *o, struct err *err)
 {
 	struct ethtool_number v[] = {
@@ -92,7 +92,7 @@ static int set_coalesce(
 	return set_numbers(s, ETHTOOL_COALESCE, "coalesce", v, ARRAY_SIZE(v), err);
 }
 
-static int set_pause(const struct setting *s, const struct pause_options *o, struct err *err)
+[[nodiscard]] static int set_pause(const struct setting *s, const struct pause_options *o, struct err *err)
 {
 	struct ethtool_number v[] = {
 		truth("autoneg", ETHTOOL_A_PAUSE_AUTONEG, o->autoneg),
@@ -106,7 +106,7 @@ static int set_pause(const struct setting *s, const struct pause_options *o, str
 /* --- the rest ----------------------------------------------------------------------------- */
 
 /* What no record can have could not be restored. text: how it begins in ethtool_rss_read(). */
-static int check_rss(
+[[nodiscard]] static int check_rss(
 	const struct setting *s, const char *option, const char *text, struct err *err)
 {
 	cleanup_strlist struct strlist now = {};
@@ -122,7 +122,7 @@ static int check_rss(
 
 /* The kernel keeps the queues that an RSS table names, if that table was ever written (IFF_RXFH_CONFIGURED,
  * net/ethtool/channels.c). Restoring the table after an earlier claim has written it, which must not decide about this one. */
-static int set_channels_despite_rss(const struct setting *s, const struct channel_options *o, struct err *err)
+[[nodiscard]] static int set_channels_despite_rss(const struct setting *s, const struct channel_options *o, struct err *err)
 {
 	struct err ignored;
 
@@ -134,7 +134,7 @@ static int set_channels_despite_rss(const struct setting *s, const struct channe
 	return set_channels(s, o, err);
 }
 
-static int set_rss(const struct setting *s, const struct rss_options *o, struct err *err)
+[[nodiscard]] static int set_rss(const struct setting *s, const struct rss_options *o, struct err *err)
 {
 	uint8_t key[MAX_RSS_KEY];
 	const size_t key_len = o->key ? parse_hex_pairs(o->key, key, MAX_RSS_KEY) : 0;
@@ -150,7 +150,7 @@ static int set_rss(const struct setting *s, const struct rss_options *o, struct 
 	return 0;
 }
 
-static int set_switches(const struct setting *s, const struct strmap *wanted, bool features,
+[[nodiscard]] static int set_switches(const struct setting *s, const struct strmap *wanted, bool features,
 	struct err *err)
 {
 	const char *option = features ? "features" : "privateFlags";

@@ -10,5 +10,5 @@
 
 /* Does nothing if the claim asks for nothing. After a failure some of it may be set; err begins with the option.
  * Numbers that the driver has rounded are logged. Can be repeated. */
-int link_set_ethtool(
+[[nodiscard]] int link_set_ethtool(
 	struct manager_host *host, const struct device_alloc *a, const char *if_name, struct err *err);

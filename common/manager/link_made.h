@@ -11,19 +11,19 @@
 
 /* Finds a link by its own name. ERR_NOT_FOUND also if another link has it as an alternative name;
  * then *ret is that link. */
-int link_get_named(struct nl *host, const char *name, struct link_info *ret, struct err *err);
+[[nodiscard]] int link_get_named(struct nl *host, const char *name, struct link_info *ret, struct err *err);
 
 /* Deletes the link that link_find_made() finds. Returns 1 if there is none. */
-int link_delete_made(struct nl *pod, const char *mark, const struct link_origin *origin, const char *if_name, struct err *err);
+[[nodiscard]] int link_delete_made(struct nl *pod, const char *mark, const struct link_origin *origin, const char *if_name, struct err *err);
 /* Deletes the link at this place, if it exists and has the mark. The kernel reuses the number of a namespace that has ended,
  * so a link without the mark may belong to another pod. */
-int link_delete_at_place(struct nl *host, const struct link_place *place, const char *mark, struct err *err);
+[[nodiscard]] int link_delete_at_place(struct nl *host, const struct link_place *place, const char *mark, struct err *err);
 
 /* A link that was in this pod before (a->may_be_there) and has lost its mark there is marked again. */
-int made_link_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
+[[nodiscard]] int made_link_attach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err);
 /* Deletes it in the pod. */
-int made_link_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
+[[nodiscard]] int made_link_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct err *err);
 /* Changes nothing: a link on the host has never been in a pod. */
-int made_link_reclaim(void *ctx, struct manager_device *d, struct err *err);
+[[nodiscard]] int made_link_reclaim(void *ctx, struct manager_device *d, struct err *err);

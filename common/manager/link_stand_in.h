@@ -10,9 +10,9 @@
 #include "common/manager/link/link_move.h"
 
 /* Creates the veth in ends->pod. ERR_BUSY after any failure, because that says nothing about the device. */
-int link_stand_in_add(const struct link_ends *ends, const char *name, uint32_t mtu,
-	struct link_info *ret, struct err *err);
+[[nodiscard]] int link_stand_in_add(const struct link_ends *ends, const char *name,
+	uint32_t mtu, struct link_info *ret, struct err *err);
 
 /* Gives the link a->if_name its settings, as an attach does. */
-int link_stand_in_set_up(const struct link_ends *ends, const char *mark,
+[[nodiscard]] int link_stand_in_set_up(const struct link_ends *ends, const char *mark,
 	const struct device_attach *a, struct err *err);

@@ -184,7 +184,7 @@ static void start_recording(struct manager *m)
 }
 
 /* What statd is to know, and a hash of it; or MANAGER_RECORD_FIRST. */
-static int discover(
+[[nodiscard]] static int discover(
 	struct manager *m, struct device_list *ret, uint64_t *ret_hash, struct err *err)
 {
 	const unsigned n_failed_reads = m->host->nl.n_failed_reads;
@@ -411,7 +411,7 @@ void manager_on_restore(void *ctx, struct rpc_call *call, const void *request, i
 	rec_fini(&rec_device_list, &inventory);
 }
 
-static int configure(struct manager *m, const struct manager_hello_result *hello, struct err *err)
+[[nodiscard]] static int configure(struct manager *m, const struct manager_hello_result *hello, struct err *err)
 {
 	const struct manager_type *type = m->ops->type;
 	void *config = xcalloc(1, type->config->size);
@@ -435,7 +435,7 @@ static int configure(struct manager *m, const struct manager_hello_result *hello
 	return 0;
 }
 
-static int on_hello(void *ctx, const void *result, struct err *err)
+[[nodiscard]] static int on_hello(void *ctx, const void *result, struct err *err)
 {
 	const struct manager_hello_result *hello = result;
 	struct manager *m = ctx;
@@ -523,7 +523,7 @@ static void stop(void *ctx)
 		uv_close((uv_handle_t *)&m->node_watch, NULL);
 }
 
-static int open_all(struct manager *m, const struct statd_client_role *role,
+[[nodiscard]] static int open_all(struct manager *m, const struct statd_client_role *role,
 	const struct manager_options *o, struct err *err)
 {
 	if (statd_client_open(&m->statd, role, &o->statd, err) < 0)

@@ -206,29 +206,29 @@ const char *manager_default_sysfs_root(void);
 /* --- for the common part itself, and tests of managers ------------------------------------- */
 
 /* ret is zeroed, also after a failure. */
-int manager_state_open(const struct manager_ops *ops, const struct device *device, void *ret,
+[[nodiscard]] int manager_state_open(const struct manager_ops *ops, const struct device *device, void *ret,
 	struct err *err);
 
 /* Call manager_device_close() for *ret, also after a failure. */
-int manager_device_open(const struct manager_ops *ops, struct manager_host *host,
+[[nodiscard]] int manager_device_open(const struct manager_ops *ops, struct manager_host *host,
 	const struct device_alloc *a, struct manager_device *ret, struct err *err);
 void manager_device_close(struct manager_device *d);
 #define cleanup_manager_device __attribute__((cleanup(manager_device_close)))
 
 /* Decodes the device's state, runs one operation and frees the state. */
-int manager_device_run(const struct manager_ops *ops, void *ctx, struct manager_host *host,
+[[nodiscard]] int manager_device_run(const struct manager_ops *ops, void *ctx, struct manager_host *host,
 	const struct device_alloc *a, manager_device_op *op, struct device *ret,
 	struct err *err);
 
 /* Finds the devices of this manager in the kernel that have the mark of a claim which is not in
  * claim_uids. *ret is zeroed. */
-int manager_find_leftovers(const struct manager_ops *ops, void *ctx, struct manager_host *host,
+[[nodiscard]] int manager_find_leftovers(const struct manager_ops *ops, void *ctx, struct manager_host *host,
 	const struct strlist *claim_uids, struct device_audit_result *ret, struct err *err);
 
 /* --- for managers ------------------------------------------------------------------------- */
 
 /* For open(): has woken() called whenever fd is readable. If fd is -1, opening it has failed: returns -1 and keeps err. */
-int manager_watch(struct manager_host *host, int fd, struct err *err);
+[[nodiscard]] int manager_watch(struct manager_host *host, int fd, struct err *err);
 
 /* Adds a note for the operator to an inventory. Logs it unless the last inventory had the same
  * note. */

@@ -81,7 +81,7 @@ void manager_on_tidy(uv_timer_t *timer)
 	(void)uv_timer_start(&m->tidy, manager_on_tidy, RETRY_MS, 0);
 }
 
-static int free_device(struct manager *m, const struct device_alloc *a, struct err *err)
+[[nodiscard]] static int free_device(struct manager *m, const struct device_alloc *a, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
@@ -98,7 +98,7 @@ static int free_device(struct manager *m, const struct device_alloc *a, struct e
 	return 0;
 }
 
-static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	struct device_free_result *r = result;
@@ -112,7 +112,7 @@ static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
 /* --- setup -------------------------------------------------------------------------------- */
 
 /* What the manager has observed of a device may hide its kind, so only one of the inventory is judged in full. */
-static int check_offered(struct manager *m, const struct device_alloc *a, bool is_observed, struct err *err)
+[[nodiscard]] static int check_offered(struct manager *m, const struct device_alloc *a, bool is_observed, struct err *err)
 {
 	cleanup_free char *subject = xasprintf("device %s", a->device->name);
 	struct candidate candidate = {.device = a->device, .subject = subject};
@@ -126,7 +126,7 @@ static int check_offered(struct manager *m, const struct device_alloc *a, bool i
 	return manager_fit(m->ops->type, &candidate, a->config, err) == 0 ? 0 : -1;
 }
 
-static int run(struct manager *m, const struct device_alloc *a, manager_device_op *op,
+[[nodiscard]] static int run(struct manager *m, const struct device_alloc *a, manager_device_op *op,
 	struct device_result *ret, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
@@ -140,7 +140,7 @@ static int run(struct manager *m, const struct device_alloc *a, manager_device_o
 	return take_unfinished(rc, &ret->unfinished, err);
 }
 
-static int serve_observe(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_observe(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	struct device_result *r = result;
@@ -157,7 +157,7 @@ static int serve_observe(struct manager *m, const void *request, int *fds UNUSED
 
 /* An answer that statd does not take would end the connection, and what was done with it stay.
  * It is undone as a leftover is: a state that no message can hold is no help. */
-static int prepare(struct manager *m, const struct device_alloc *a, manager_device_op *op,
+[[nodiscard]] static int prepare(struct manager *m, const struct device_alloc *a, manager_device_op *op,
 	struct device_result *ret, struct err *err)
 {
 	struct err later;
@@ -178,7 +178,7 @@ static int prepare(struct manager *m, const struct device_alloc *a, manager_devi
 	return ret->unfinished ? MANAGER_UNFINISHED : 0;
 }
 
-static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	if (check_offered(m, request, m->ops->observe != NULL, err) < 0)
@@ -186,7 +186,7 @@ static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
 	return prepare(m, request, m->ops->setup, result, err);
 }
 
-static int serve_recover(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_recover(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	return prepare(m, request, m->ops->recover, result, err);
@@ -194,14 +194,14 @@ static int serve_recover(struct manager *m, const void *request, int *fds UNUSED
 
 /* --- in the pod --------------------------------------------------------------------------- */
 
-static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
+[[nodiscard]] static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
 {
 	if (netns_check_socket(socket_fd, NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
 		return -1;
 	return nl_init(ret, socket_fd, err);
 }
 
-static int serve_check(struct manager *m, const void *request, int *fds,
+[[nodiscard]] static int serve_check(struct manager *m, const void *request, int *fds,
 	void *result, struct err *err)
 {
 	struct name_list_result *r = result;
@@ -210,7 +210,7 @@ static int serve_check(struct manager *m, const void *request, int *fds,
 	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, &r->taken, err);
 }
 
-static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
+[[nodiscard]] static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	cleanup_nl struct nl pod = {};
@@ -220,7 +220,7 @@ static int serve_probe(struct manager *m, const void *request, int *fds, void *r
 
 /* --- addresses that others have ----------------------------------------------------------- */
 
-static int update_node_net(const struct manager *m, struct err *err)
+[[nodiscard]] static int update_node_net(const struct manager *m, struct err *err)
 {
 	if (!m->ops->type->moves_link)
 		return err_set(err, ERR_INVALID, "devices of manager '%s' have no link of their own", m->ops->type->name);
@@ -228,14 +228,14 @@ static int update_node_net(const struct manager *m, struct err *err)
 }
 
 /* To statd, ERR_NOT_FOUND means that the device's own link is missing, and not another one. */
-static int without_not_found(int rc, struct err *err)
+[[nodiscard]] static int without_not_found(int rc, struct err *err)
 {
 	if (rc < 0 && err->kind == ERR_NOT_FOUND)
 		err->kind = ERR_BUSY;
 	return rc;
 }
 
-static int serve_survey(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_survey(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	const struct device_survey *survey = request;
@@ -251,7 +251,7 @@ static const char *find_uplink(const struct manager *m, const struct manager_dev
 	return !(d->alloc->config && d->alloc->config->vlan.v) && m->ops->uplink && m->ops->uplink(m->ctx, d, out) ? out : NULL;
 }
 
-static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	const struct device_ask *ask = request;
@@ -296,7 +296,7 @@ static void inspect_port(struct manager *m, const struct device_alloc *a, struct
 }
 
 /* A link that can do without advertised routers gets its watch only now, so that no attach pays for it. */
-static int serve_inspect(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+[[nodiscard]] static int serve_inspect(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	const struct device_inspect *r = request;
 	struct link_findings *found = result;
@@ -316,7 +316,7 @@ static int serve_inspect(struct manager *m, const void *request, int *fds, void 
 	return 0;
 }
 
-static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+[[nodiscard]] static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	cleanup_nl struct nl alone = {};
 
@@ -340,7 +340,7 @@ static void moving_fini(struct moving *mv)
 #define cleanup_moving __attribute__((cleanup(moving_fini)))
 
 /* fds: the pod's namespace, and a socket inside it. */
-static int moving_init(const struct manager *m, const struct device_attach *a, const int *fds,
+[[nodiscard]] static int moving_init(const struct manager *m, const struct device_attach *a, const int *fds,
 	struct moving *ret, struct err *err)
 {
 	const bool is_route = m->ops->type->socket == POD_SOCKET_ROUTE;
@@ -366,7 +366,7 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 }
 
 /* What follows the attach of a link that is up, or that its pod has set down. */
-static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
+[[nodiscard]] static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
 	struct device_attach_result *r, struct err *err)
 {
 	const struct link_view view = link_view_of_attach(m, &mv->device);
@@ -429,7 +429,7 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 }
 
 /* change: a copy of the request's, to which the node's changes are added. */
-static int attach_moving(struct manager *m, struct moving *mv, struct device_attach a, struct link_change *change,
+[[nodiscard]] static int attach_moving(struct manager *m, struct moving *mv, struct device_attach a, struct link_change *change,
 	struct device_attach_result *r, struct err *err)
 {
 	const bool brings_up = attach_mode(&a) == ATTACH_BRING_UP;
@@ -452,7 +452,7 @@ static int attach_moving(struct manager *m, struct moving *mv, struct device_att
 	return attach_keeps_down(&a) && !r->was_there.v ? 0 : without_not_found(describe_attached(m, mv, &a, r, err), err);
 }
 
-static int serve_attach(struct manager *m, const void *request, int *fds, void *result,
+[[nodiscard]] static int serve_attach(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	const struct device_attach *a = request;
@@ -472,7 +472,7 @@ static int serve_attach(struct manager *m, const void *request, int *fds, void *
 	return rc == 0 && attach_mode(a) == ATTACH_UPDATE && !a->change ? 1 : rc;
 }
 
-static int serve_try(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+[[nodiscard]] static int serve_try(struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	const struct device_attach *a = request;
 	struct device_try_result *r = result;
@@ -493,7 +493,7 @@ static int serve_try(struct manager *m, const void *request, int *fds, void *res
 }
 
 /* fds: the pod's namespace, and an RDMA socket inside it. */
-static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
+[[nodiscard]] static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
 	struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
@@ -517,7 +517,7 @@ static int serve_rdma(struct manager *m, const void *request, int *fds, void *re
 	return take_unfinished(rc, &r->unfinished, err);
 }
 
-static int serve_detach(struct manager *m, const void *request, int *fds,
+[[nodiscard]] static int serve_detach(struct manager *m, const void *request, int *fds,
 	void *result, struct err *err)
 {
 	const struct device_attach *a = request;
@@ -535,7 +535,7 @@ static int serve_detach(struct manager *m, const void *request, int *fds,
 	return take_unfinished(rc, &r->unfinished, err);
 }
 
-static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
@@ -601,12 +601,12 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 	return 0;
 }
 
-static int serve_verify(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_verify(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	return manager_verify(m, request, result, err);
 }
 
-static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 
@@ -615,7 +615,7 @@ static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, v
 	return manager_device_open(m->ops, m->host, request, &d, err) < 0 ? -1 : m->ops->mend(m->ctx, &d, result, err);
 }
 
-static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
+[[nodiscard]] static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
 {
 	const struct device_alloc *a = request;
 
@@ -630,7 +630,7 @@ static int serve_watch(struct manager *m, const void *request, int *fds, void *r
 	return 0;
 }
 
-static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err)
 {
 	const struct device_audit *audit = request;
@@ -639,7 +639,7 @@ static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,
 		m->ops, m->ctx, m->host, &audit->claim_uids, result, err);
 }
 
-static int serve_count(struct manager *m, const void *request, int *fds UNUSED,
+[[nodiscard]] static int serve_count(struct manager *m, const void *request, int *fds UNUSED,
 	void *result, struct err *err UNUSED)
 {
 	const struct device_count *count = request;
@@ -716,7 +716,7 @@ static void log_line_fini(struct log_line *line)
 }
 #define cleanup_log_line __attribute__((cleanup(log_line_fini)))
 
-static int check_can_serve(
+[[nodiscard]] static int check_can_serve(
 	const struct manager *m, const struct rpc_call *call, struct err *err)
 {
 	if (m->statd.state != STATD_READY)

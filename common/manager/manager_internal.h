@@ -40,7 +40,7 @@ struct manager {
 /* --- manager.c ---------------------------------------------------------------------------- */
 
 /* Fills err for a call that cannot be served yet. Returns -1. */
-int manager_not_ready(const struct manager *m, struct err *err);
+[[nodiscard]] int manager_not_ready(const struct manager *m, struct err *err);
 /* Whether the last reported inventory contains this device. */
 bool manager_has_name(const struct manager *m, const char *name);
 void manager_keep_prepared(
@@ -56,7 +56,7 @@ rpc_handler manager_on_configure, manager_on_restore;
 #define N_MANAGER_CALLS 22
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
 /* *ret is zeroed. */
-int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);
+[[nodiscard]] int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);
 /* The numbers of the files that containers would get of this prepared device now. *ret is zeroed. */
 void manager_read_files(const struct manager *m, const struct device_alloc *a, const struct device *device,
 	struct file_numbers *ret);

@@ -8,8 +8,8 @@
 
 /* Names the link of the node that has the address, if possible one in the device's network. The
  * device's own link loses its addresses when it leaves the host. */
-static int find_holder(const struct manager_device *d, const char *uplink, const char *address,
-	struct device_survey_result *to, struct err *err)
+[[nodiscard]] static int find_holder(const struct manager_device *d, const char *uplink,
+	const char *address, struct device_survey_result *to, struct err *err)
 {
 	const struct node_net *net = &d->host->net;
 	const uint16_t vlan = (uint16_t)d->alloc->config->vlan.v;
@@ -52,7 +52,8 @@ static bool is_other_with_mac(const void *device, const struct link_info *link)
 
 /* An entry for one of the device's own addresses may be of the pod that it replaces; a probe decides on that. Any other entry
  * may be old, too. So the kernel is made to verify it, and has forgotten a host that is gone before the kubelet tries again. */
-static int find_mac_holder(const struct manager_device *d, char **ret, struct err *err)
+[[nodiscard]] static int find_mac_holder(
+	const struct manager_device *d, char **ret, struct err *err)
 {
 	const struct interface_options *options = config_interface(d->alloc->config);
 	cleanup_link_info struct link_info link = {};

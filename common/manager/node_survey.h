@@ -6,5 +6,5 @@
 #include "common/manager/manager.h"
 
 /* d->host->net is up to date. ctx is the manager's. *ret is zeroed. */
-int node_survey(void *ctx, const struct manager_device *d, const struct device_survey *request,
-	struct device_survey_result *ret, struct err *err);
+[[nodiscard]] int node_survey(void *ctx, const struct manager_device *d,
+	const struct device_survey *request, struct device_survey_result *ret, struct err *err);

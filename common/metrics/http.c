@@ -300,7 +300,7 @@ static bool is_any_ipv6(const union ip_address *address)
 	return address->any.sa_family == AF_INET6 && IN6_IS_ADDR_UNSPECIFIED(&address->v6.sin6_addr);
 }
 
-static int bind_tcp(const char *text, struct err *err)
+[[nodiscard]] static int bind_tcp(const char *text, struct err *err)
 {
 	union ip_address address;
 	socklen_t size = parse_address(text, &address);

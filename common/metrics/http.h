@@ -30,7 +30,7 @@ struct http_page {
 /* Opens a listening socket at a numeric address: "192.0.2.1:9100", "[::1]:9100", or "unix:PATH",
  * whose mode is 0660 and whose group is this one. "[::]:9100" accepts both IP families, and only IPv4 on
  * a kernel without IPv6. Returns the descriptor or -1. */
-int http_listen(const char *address, gid_t group, struct err *err);
+[[nodiscard]] int http_listen(const char *address, gid_t group, struct err *err);
 
 struct http_server;
 

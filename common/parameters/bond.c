@@ -35,7 +35,7 @@ static const char *const lacp_rate_names[] = {
 	[BOND_LACP_SLOW] = "slow", [BOND_LACP_FAST] = "fast", NULL};
 
 /* Each value has one spelling, so that texts can be compared. */
-static int check_miimon(const char *text, struct err *err)
+[[nodiscard]] static int check_miimon(const char *text, struct err *err)
 {
 	int64_t ms;
 
@@ -125,7 +125,7 @@ bool bond_keeps_own_macs(const struct device_config *c)
 
 /* --- fields together ---------------------------------------------------------------------- */
 
-static int check_mode(const struct bond_options *o, struct err *err)
+[[nodiscard]] static int check_mode(const struct bond_options *o, struct err *err)
 {
 	const bool is_by_load =
 		bond_mode(o) == BOND_BALANCE_TLB && !(o->dynamic_lb.set && !o->dynamic_lb.v);
@@ -152,7 +152,7 @@ static int check_mode(const struct bond_options *o, struct err *err)
 }
 
 /* The kernel would round it down. */
-static int check_delay(
+[[nodiscard]] static int check_delay(
 	const struct bond_options *o, const char *name, int64_t ms, struct err *err)
 {
 	if (ms % bond_miimon_ms(o) == 0)
@@ -162,7 +162,7 @@ static int check_delay(
 }
 
 /* The kernel deletes them when the address of a link changes (arp_netdev_event(), net/ipv4/arp.c). */
-static int check_neighbors(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_neighbors(const struct device_config *c, struct err *err)
 {
 	if (c->neighbors.n == 0 || c->bond->fail_over_mac.v != BOND_MAC_OF_ACTIVE)
 		return 0;
@@ -172,7 +172,7 @@ static int check_neighbors(const struct device_config *c, struct err *err)
 
 /* Each member gets a fixed address before it joins. In balance-tlb and balance-alb the kernel then
  * refuses the second (alb_handle_addr_collision_on_attach(), drivers/net/bonding/bond_alb.c). */
-static int check_fixed_mac(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_fixed_mac(const struct device_config *c, struct err *err)
 {
 	const char *field = config_interface(c)->mac ? "hardwareAddr" : "stableMAC";
 	const enum bond_mode mode = bond_mode(c->bond);

@@ -13,7 +13,7 @@
 
 /* --- the port of a virtual function ------------------------------------------------------------------------------- */
 
-static int check_port(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_port(const struct device_config *c, struct err *err)
 {
 	const char *of_link = config_interface(c)->mac;
 
@@ -32,7 +32,7 @@ static int check_port(const struct device_config *c, struct err *err)
 
 /* --- children of an interface ------------------------------------------------------------------------------------- */
 
-static int check_type(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_type(const struct device_config *c, struct err *err)
 {
 	const enum interface_type type = config_interface_type(c);
 
@@ -84,7 +84,7 @@ static const char *ipv6_field(const struct device_config *c)
 	return config_field_with_ipv6(c);
 }
 
-static int check_mtu(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_mtu(const struct device_config *c, struct err *err)
 {
 	const struct rec_int *mtu = c->interface ? &c->interface->mtu : NULL;
 	const char *field = mtu && mtu_is_below_ipv6(*mtu) ? ipv6_field(c) : NULL;
@@ -97,7 +97,7 @@ static int check_mtu(const struct device_config *c, struct err *err)
 }
 
 /* Here the secret is missing, see parameters_settle(). */
-static int check_addr_gen_mode(const struct device_config *c, struct err *err)
+[[nodiscard]] static int check_addr_gen_mode(const struct device_config *c, struct err *err)
 {
 	if (!c->interface || !c->interface->addr_gen_mode.set || c->interface->addr_gen_mode.v != ADDR_GEN_STABLE_PRIVACY)
 		return 0;
@@ -155,7 +155,7 @@ static bool learns_addresses(const struct device_config *c)
 }
 
 /* Without an address here, source and subnets may be those of another interface, or inherited. */
-static int check_route(const struct device_config *c, size_t at, struct err *err)
+[[nodiscard]] static int check_route(const struct device_config *c, size_t at, struct err *err)
 {
 	const struct route_option *r = &c->routes.v[at];
 	struct relation relation;
@@ -208,7 +208,7 @@ static bool has_address(const struct device_config *c, const struct ip_prefix *i
 }
 
 /* Each VRF may have the same addresses. */
-static int check_addresses(
+[[nodiscard]] static int check_addresses(
 	const struct device_config *c, const struct device_config *other, const char *other_name, struct err *err)
 {
 	for (size_t i = 0; c->interface && i < c->interface->addresses.n; i++) {

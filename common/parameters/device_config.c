@@ -16,7 +16,7 @@ bool config_is_numbered(const struct device_config *config)
 }
 
 /* The Cilium Network Driver writes an empty text for no address. */
-static int check_family(const char *text, bool v6, struct err *err)
+[[nodiscard]] static int check_family(const char *text, bool v6, struct err *err)
 {
 	if (*text && check_ip_prefix(text, err) < 0)
 		return -1;
@@ -26,12 +26,12 @@ static int check_family(const char *text, bool v6, struct err *err)
 	return 0;
 }
 
-static int check_ipv4_prefix(const char *text, struct err *err)
+[[nodiscard]] static int check_ipv4_prefix(const char *text, struct err *err)
 {
 	return check_family(text, false, err);
 }
 
-static int check_ipv6_prefix(const char *text, struct err *err)
+[[nodiscard]] static int check_ipv6_prefix(const char *text, struct err *err)
 {
 	return check_family(text, true, err);
 }
@@ -198,7 +198,8 @@ PARAMETERS_OF(device_config_fields){
 			&rec_learnt, "what has come with its addresses and its pool")),
 };
 
-static int check_sysctl_values(const struct strmap *m, const char *family, struct err *err)
+[[nodiscard]] static int check_sysctl_values(
+	const struct strmap *m, const char *family, struct err *err)
 {
 	for (size_t i = 0; i < m->n; i++)
 		if (!*m->v[i].value)
@@ -207,7 +208,7 @@ static int check_sysctl_values(const struct strmap *m, const char *family, struc
 	return 0;
 }
 
-static int check_device_config(const void *rec, struct err *err)
+[[nodiscard]] static int check_device_config(const void *rec, struct err *err)
 {
 	const struct device_config *c = rec;
 

@@ -28,7 +28,7 @@ static RECORD(rec_channels, struct channel_options, "channels", NULL, "numbers o
 	COUNT(struct channel_options, combined, "combined",
 		"The queues that receive and send, by default unchanged."));
 
-static int check_coalesce(const void *rec, struct err *err)
+[[nodiscard]] static int check_coalesce(const void *rec, struct err *err)
 {
 	const struct coalesce_options *c = rec;
 

@@ -45,7 +45,7 @@ static const char *name_kinds(unsigned kinds, struct buf *to)
 
 /* If `other` is set, it names an earlier parameter that excludes `at`, and `left` has the kinds of devices
  * that the claim can still get. Otherwise `left` has the kinds that the subject can be. */
-static int refuse(const struct parameter_at *at, unsigned left, const char *other,
+[[nodiscard]] static int refuse(const struct parameter_at *at, unsigned left, const char *other,
 	const char *subject, struct err *err)
 {
 	cleanup_buf struct buf takers = BUF_INIT, others = BUF_INIT;
@@ -70,7 +70,7 @@ static bool has_effect(const struct parameter_at *at, const struct device_config
 }
 
 /* Finds the earlier parameter that excludes the refused parameter, and names both in the error. */
-static int refuse_with_cause(const struct device_config *config,
+[[nodiscard]] static int refuse_with_cause(const struct device_config *config,
 	const struct parameter_at *refused, unsigned kinds, const char *subject,
 	struct err *err)
 {

@@ -65,7 +65,7 @@ PARTS_OF(address_fields){
 			"is `validLifetime`.")),
 };
 
-static int check_address(const void *rec, struct err *err)
+[[nodiscard]] static int check_address(const void *rec, struct err *err)
 {
 	const struct address_option *a = rec;
 
@@ -93,7 +93,7 @@ PARTS_OF(vrf_fields){
 			"The routing table of the VRF, by default the first free one; not 253 to 255.")),
 };
 
-static int check_vrf(const void *rec, struct err *err)
+[[nodiscard]] static int check_vrf(const void *rec, struct err *err)
 {
 	const struct vrf_option *vrf = rec;
 
@@ -276,7 +276,7 @@ PARAMETERS_OF(interface_fields){
 		MOVED_TO("interfaceSysctlIPv4.arp_announce")),
 };
 
-static int check_interface(const void *rec, struct err *err)
+[[nodiscard]] static int check_interface(const void *rec, struct err *err)
 {
 	const struct interface_options *i = rec;
 	const enum addressing mode = i->addressing.v;

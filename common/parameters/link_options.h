@@ -277,7 +277,7 @@ extern const struct rec_desc rec_device_config, rec_address_option, rec_route_op
 extern const struct rec_desc rec_parameters; /* the fields that a claim can set */
 
 /* The text of `driver`. */
-int check_claim_driver(const char *text, struct err *err);
+[[nodiscard]] int check_claim_driver(const char *text, struct err *err);
 
 /* These accept NULL. The options of the interface and of the receive queue, or unset ones. */
 const struct interface_options *config_interface(const struct device_config *config);
@@ -339,6 +339,6 @@ bool config_is_first_member(const struct device_config *config);
 /* The name of a member's own link in the pod. Returns out. */
 char *config_member_name(const struct device_config *config, char out[static BOND_NAME_SIZE]);
 /* Refuses merged parameters that no bond can have. It accepts a device that is in no bond. */
-int bond_check(const struct device_config *config, struct err *err);
+[[nodiscard]] int bond_check(const struct device_config *config, struct err *err);
 /* Whether a bond with a virtual function takes the MAC address of its active member, which is its default. */
 bool bond_keeps_own_macs(const struct device_config *config);

@@ -25,7 +25,7 @@ PARTS_OF(block_fields){
 			check_ip_subnet, "Smaller subnets in `cidr` that are left out.")),
 };
 
-static int check_block(const void *rec, struct err *err)
+[[nodiscard]] static int check_block(const void *rec, struct err *err)
 {
 	const struct ip_block *block = rec;
 	const struct ip_prefix outer = ip_prefix_from(block->cidr);
@@ -50,7 +50,7 @@ PARTS_OF(peer_fields){
 			      "The addresses of the peer. Each peer must have this field.")),
 };
 
-static int check_peer(const void *rec, struct err *err)
+[[nodiscard]] static int check_peer(const void *rec, struct err *err)
 {
 	if (((const struct packet_peer *)rec)->block)
 		return 0;
@@ -76,7 +76,7 @@ PARTS_OF(port_fields){
 			"The last port of a range that begins at `port`. By default there is no range.")),
 };
 
-static int check_port(const void *rec, struct err *err)
+[[nodiscard]] static int check_port(const void *rec, struct err *err)
 {
 	const struct packet_port *port = rec;
 
@@ -119,7 +119,8 @@ REC_DESC(rec_egress_rule, struct packet_rule, "a rule of egress", egress_fields,
 
 /* --- filters ------------------------------------------------------------------------------ */
 
-static int check_size(const struct packet_rules *rules, const char *field, struct err *err)
+[[nodiscard]] static int check_size(
+	const struct packet_rules *rules, const char *field, struct err *err)
 {
 	size_t n = 0;
 
@@ -156,7 +157,7 @@ struct alone {
 	struct packet_filter packets;
 };
 
-static int check_alone(const void *rec, struct err *err)
+[[nodiscard]] static int check_alone(const void *rec, struct err *err)
 {
 	return packet_filter_check(rec, err);
 }

@@ -69,6 +69,6 @@ const char *packet_filter_field(const struct packet_filter *filter);
 /* Whether a rule names this protocol, or a later one of enum transport. */
 bool packet_rules_use_from(const struct packet_rules *rules, enum transport least);
 /* Refuses a list with more than MAX_PACKET_ENTRIES. The check of the record that has the filter calls it. */
-int packet_filter_check(const struct packet_filter *filter, struct err *err);
+[[nodiscard]] int packet_filter_check(const struct packet_filter *filter, struct err *err);
 /* The same for equal filters in all releases, and positive; 0 if nothing is filtered. */
 int64_t packet_filter_hash(const struct packet_filter *filter);

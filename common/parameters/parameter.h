@@ -91,7 +91,7 @@ struct parameter_part {
 #define PARAMETER_PART(phrase_, ...) {.phrase = phrase_, .part = __VA_ARGS__}
 
 /* A name in the pod, in which one %d may stand for a number. */
-int check_pod_if_name(const char *text, struct err *err);
+[[nodiscard]] int check_pod_if_name(const char *text, struct err *err);
 bool config_is_numbered(const struct device_config *config);
 
 /* Of a field in a table of parameters or parts. */
@@ -142,17 +142,17 @@ struct device_config *config_without_addresses(
 
 /* Refuses parameters that none of these kinds of devices takes. subject: "device eth1"; it is named
  * if there is one kind. */
-int parameters_fit(const struct device_config *config, unsigned kinds, const char *subject,
-	struct err *err);
+[[nodiscard]] int parameters_fit(const struct device_config *config, unsigned kinds,
+	const char *subject, struct err *err);
 
 /* --- spellings.c -------------------------------------------------------------------------- */
 
 /* Moves each setting to its main field, for example interface.name to podIfName. Fails if both fields are set and differ. */
-int device_config_normalize(struct device_config *c, struct err *err);
+[[nodiscard]] int device_config_normalize(struct device_config *c, struct err *err);
 
 /* Puts normalized parameters over defaults, which are as written and may be NULL. Parameters that say anything of their
  * addresses take none of the defaults' addresses. */
-int parameters_add_defaults(
+[[nodiscard]] int parameters_add_defaults(
 	struct device_config *c, const struct device_config *defaults, struct err *err);
 
 /* The last step for the merged parameters of a device: an empty list has replaced another and is none from here on; of
@@ -161,14 +161,14 @@ int parameters_add_defaults(
  * The mode stable-privacy needs the sysctl stable_secret, and to write that sets the mode
  * (addrconf_sysctl_stable_secret(), net/ipv6/addrconf.c): with a secret, the mode is a sysctl, too, which is written
  * after it. */
-int parameters_settle(struct device_config *c, struct err *err);
+[[nodiscard]] int parameters_settle(struct device_config *c, struct err *err);
 
 /* --- consistency.c ------------------------------------------------------------------------ */
 
 /* Finds what is wrong whatever the device is: fields that are valid, but not together. The canonical form of all
  * parameters for a device, after they were merged. */
-int parameters_check(const struct device_config *c, struct err *err);
+[[nodiscard]] int parameters_check(const struct device_config *c, struct err *err);
 
 /* The same of two devices that are in one pod; other_name: the device that has other. */
-int parameters_check_pair(const struct device_config *c, const struct device_config *other,
-	const char *other_name, struct err *err);
+[[nodiscard]] int parameters_check_pair(const struct device_config *c,
+	const struct device_config *other, const char *other_name, struct err *err);

@@ -23,7 +23,7 @@ unsigned port_number(const char *text)
 	return number <= UINT16_MAX ? (unsigned)number : 0;
 }
 
-static int check_port(const char *text, struct err *err)
+[[nodiscard]] static int check_port(const char *text, struct err *err)
 {
 	if (port_number(text) || (!is_digits(text) && strlen(text) <= MAX_PORT_NAME &&
 					 check_dns_label(text, err) == 0))

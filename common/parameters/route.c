@@ -46,7 +46,7 @@ PARTS_OF(route_fields){
 			"interface. The default is `false`.")),
 };
 
-static int check_route(const void *rec, struct err *err)
+[[nodiscard]] static int check_route(const void *rec, struct err *err)
 {
 	const struct route_option *r = rec;
 
@@ -111,7 +111,7 @@ PARTS_OF(rule_fields){
 			"The routing table to use. 0, the default, is the main table.")),
 };
 
-static int check_rule(const void *rec, struct err *err)
+[[nodiscard]] static int check_rule(const void *rec, struct err *err)
 {
 	const struct rule_option *r = rec;
 
@@ -140,7 +140,7 @@ PARTS_OF(neighbor_fields){
 			"The default is `false`.")),
 };
 
-static int check_neighbor(const void *rec, struct err *err)
+[[nodiscard]] static int check_neighbor(const void *rec, struct err *err)
 {
 	const struct neighbor_option *n = rec;
 

@@ -22,8 +22,8 @@ static char *format_value(enum rec_type type, const void *value)
 }
 
 /* The parameter at `path` is short for the sysctl at the path `main`. */
-static int add_sysctl(struct device_config *c, const char *main, const char *value,
-	const char *path, struct err *err)
+[[nodiscard]] static int add_sysctl(struct device_config *c, const char *main,
+	const char *value, const char *path, struct err *err)
 {
 	const char *key = main + strcspn(main, ".") + 1, *other;
 	const struct parameter *map;
@@ -40,7 +40,7 @@ static int add_sysctl(struct device_config *c, const char *main, const char *val
 }
 
 /* The main path is of a sysctl, or of a text or number with one name. */
-static int copy_to_main(struct device_config *c, const struct parameter_at *at,
+[[nodiscard]] static int copy_to_main(struct device_config *c, const struct parameter_at *at,
 	const char *main, struct err *err)
 {
 	const enum rec_type type = at->row->field.type;
@@ -62,7 +62,7 @@ static int copy_to_main(struct device_config *c, const struct parameter_at *at,
 }
 
 /* The one spelling whose value has another form. */
-static int move_dhcp(struct interface_options *i, struct err *err)
+[[nodiscard]] static int move_dhcp(struct interface_options *i, struct err *err)
 {
 	if (i->dhcp.set && i->addressing.set &&
 		i->dhcp.v != (i->addressing.v == ADDRESSING_DHCP))

@@ -12,7 +12,7 @@ const char *const vf_link_state_names[] = {[VF_LINK_AUTO] = "auto",
 	[VF_LINK_DISABLE] = "disable",
 	NULL};
 
-static int check_guid(const char *text, struct err *err)
+[[nodiscard]] static int check_guid(const char *text, struct err *err)
 {
 	uint8_t bytes[8];
 
@@ -73,7 +73,7 @@ PARAMETERS_OF(vf_fields){
 		MOVED_TO("vlan")),
 };
 
-static int check_vf(const void *rec, struct err *err)
+[[nodiscard]] static int check_vf(const void *rec, struct err *err)
 {
 	const struct vf_options *vf = rec;
 

@@ -34,7 +34,7 @@ static struct ip_span span_of(const struct address_range *r)
 	return span;
 }
 
-static int check_in_subnet(const struct address_range *r, const char *field,
+[[nodiscard]] static int check_in_subnet(const struct address_range *r, const char *field,
 	const struct rec_ip *address, struct err *err)
 {
 	struct ip_span hosts = subnet_hosts(&r->subnet->prefix);
@@ -47,7 +47,7 @@ static int check_in_subnet(const struct address_range *r, const char *field,
 		r->subnet->text);
 }
 
-static int check_stateful_set(const char *text, struct err *err)
+[[nodiscard]] static int check_stateful_set(const char *text, struct err *err)
 {
 	cleanup_free char *namespace = xmemdup0(text, strcspn(text, "/"));
 	const char *slash = strchr(text, '/');
@@ -66,7 +66,7 @@ static bool has_link_local_gateway(const struct address_range *r)
 	return rec_ip_is_v6(r->subnet) && ip_prefix_has(&link_local, rec_ip_prefix(r->gateway));
 }
 
-static int check_range(const void *rec, struct err *err)
+[[nodiscard]] static int check_range(const void *rec, struct err *err)
 {
 	const struct address_range *r = rec;
 	const struct ip_span span = span_of(r);

@@ -85,7 +85,7 @@ static const struct word multus_id = {
 	.chars_told = "letters, digits, '_', '.', ':' and '-'",
 };
 
-static int check_length(const char *what, const char *text, size_t max, struct err *err)
+[[nodiscard]] static int check_length(const char *what, const char *text, size_t max, struct err *err)
 {
 	size_t len = strlen(text);
 	struct quote q;
@@ -98,7 +98,7 @@ static int check_length(const char *what, const char *text, size_t max, struct e
 	return 0;
 }
 
-static int check_word(const struct word *w, const char *text, struct err *err)
+[[nodiscard]] static int check_word(const struct word *w, const char *text, struct err *err)
 {
 	struct quote q;
 
@@ -128,7 +128,7 @@ int check_if_name(const char *text, struct err *err)
 	return 0;
 }
 
-static int check_existing_name(const char *text, size_t max, struct err *err)
+[[nodiscard]] static int check_existing_name(const char *text, size_t max, struct err *err)
 {
 	struct quote q;
 
@@ -217,7 +217,7 @@ int check_ip_address(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "\"%s\" is no IP address", quote(text, &q));
 }
 
-static int parse_prefix(const char *text, const char *example, struct ip_prefix *ret, struct err *err)
+[[nodiscard]] static int parse_prefix(const char *text, const char *example, struct ip_prefix *ret, struct err *err)
 {
 	struct quote q;
 
@@ -282,7 +282,7 @@ static size_t label_span(const char *text)
 	return len;
 }
 
-static int refuse_label(const char *what, const char *text, struct err *err)
+[[nodiscard]] static int refuse_label(const char *what, const char *text, struct err *err)
 {
 	struct quote q;
 
@@ -303,7 +303,7 @@ int check_dns_label(const char *text, struct err *err)
 }
 
 /* As Kubernetes has it: the labels of a subdomain have no bound of their own. */
-static int check_subdomain(const char *what, const char *text, size_t max, struct err *err)
+[[nodiscard]] static int check_subdomain(const char *what, const char *text, size_t max, struct err *err)
 {
 	const char *label = text;
 	struct quote q;

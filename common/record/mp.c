@@ -96,7 +96,7 @@ int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at)
 #define SHOWN_KEY 64 /* bytes of a key that a message repeats */
 #define FEW_KEYS  32 /* comparing each with each is faster than sorting them */
 
-static int refuse(struct err *err, const struct mp_path *at, const char *why)
+[[nodiscard]] static int refuse(struct err *err, const struct mp_path *at, const char *why)
 {
 	(void)err_set(err, ERR_INVALID, "%s", why);
 	return mp_wrap_path(err, "", at);
@@ -125,7 +125,7 @@ static const struct mp_text *find_repeated(struct mp_text *keys, size_t n)
 	return NULL;
 }
 
-static int check_unique(struct mp_text *keys, size_t n, const struct mp_path *at, struct err *err)
+[[nodiscard]] static int check_unique(struct mp_text *keys, size_t n, const struct mp_path *at, struct err *err)
 {
 	const struct mp_text *key = find_repeated(keys, n);
 
@@ -135,9 +135,9 @@ static int check_unique(struct mp_text *keys, size_t n, const struct mp_path *at
 	return mp_wrap_path(err, "", at);
 }
 
-static int check_value(const msgpack_object *v, const struct mp_path *at, struct err *err);
+[[nodiscard]] static int check_value(const msgpack_object *v, const struct mp_path *at, struct err *err);
 
-static int check_pair(const msgpack_object_kv *pair, const struct mp_path *at, struct err *err)
+[[nodiscard]] static int check_pair(const msgpack_object_kv *pair, const struct mp_path *at, struct err *err)
 {
 	const struct mp_text key = mp_text(&pair->key);
 	const struct mp_path here = {.up = at, .key = {key.v, MIN(key.len, SHOWN_KEY)}};
@@ -149,7 +149,7 @@ static int check_pair(const msgpack_object_kv *pair, const struct mp_path *at, s
 	return check_value(&pair->val, &here, err);
 }
 
-static int check_map(const msgpack_object_map *map, const struct mp_path *at, struct err *err)
+[[nodiscard]] static int check_map(const msgpack_object_map *map, const struct mp_path *at, struct err *err)
 {
 	struct mp_text few[FEW_KEYS], *keys = map->size <= FEW_KEYS ? few : xcalloc(map->size, sizeof(*keys));
 	int r = 0;

@@ -31,7 +31,7 @@ struct mp_scan {
 
 /* Continues the scan of a message of which len bytes have arrived. Returns 1 if it is complete;
  * scan->at is its length. 0: more bytes are needed. -1: it is malformed or exceeds a limit. */
-int mp_scan(
+[[nodiscard]] int mp_scan(
 	struct mp_scan *scan, const void *data, size_t len, size_t max_bytes, struct err *err);
 
 /* An unpacked value, whose texts point into its bytes. Zero it first. */
@@ -46,7 +46,7 @@ void mp_doc_fini(struct mp_doc *doc);
 const msgpack_object *mp_open(struct mp_doc *doc, const void *data, size_t len);
 /* Refuses text that is not UTF-8, and a map with a duplicate key or with a NUL in a key. err has
  * the place: "devices[3].name: ...". */
-int mp_check(const msgpack_object *value, struct err *err);
+[[nodiscard]] int mp_check(const msgpack_object *value, struct err *err);
 /* Scans, opens and checks the first value of these bytes. Returns its length, or -1. */
 ssize_t mp_read(struct mp_doc *doc, const void *data, size_t len, size_t max_bytes, struct err *err);
 
@@ -82,7 +82,7 @@ struct mp_path {
 	size_t index;       /* of a list */
 };
 /* Puts root and the path before the message in err: "root.devices[3].name: ...". */
-int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at);
+[[nodiscard]] int mp_wrap_path(struct err *err, const char *root, const struct mp_path *at);
 
 /* --- writing ------------------------------------------------------------------------------ */
 

@@ -50,7 +50,7 @@ bool pattern_matches_link(
 	return pattern_matches(pattern, name) || pattern_matches(pattern, mac);
 }
 
-static int check_pattern_with_colon(const char *text, struct err *err)
+[[nodiscard]] static int check_pattern_with_colon(const char *text, struct err *err)
 {
 	if (strlen(text) <= PATTERN_MAX && !strpbrk(text, " \t\n/"))
 		return 0;

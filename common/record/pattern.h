@@ -19,8 +19,8 @@ bool pattern_matches_link(
 	const char *pattern, const char *name, const struct strlist *altnames, const char *mac);
 
 /* Grammars as in check.h. The name, alternative name or MAC address of an interface, or a pattern of one. */
-int check_link_pattern(const char *text, struct err *err);
+[[nodiscard]] int check_link_pattern(const char *text, struct err *err);
 /* A PCI address, or a pattern of one. */
-int check_pci_pattern(const char *text, struct err *err);
+[[nodiscard]] int check_pci_pattern(const char *text, struct err *err);
 /* Either of the two. */
-int check_adapter_pattern(const char *text, struct err *err);
+[[nodiscard]] int check_adapter_pattern(const char *text, struct err *err);

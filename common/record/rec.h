@@ -258,7 +258,7 @@ void rec_source_add_mistake(const struct rec_source *source, const struct err *e
 
 /* Fills *rec. On failure err names the field as a path from `root` ("spec.pools[1].name"), in
  * front of it name and line when source is not NULL. root may be "". */
-int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mode,
+[[nodiscard]] int rec_decode(const struct rec_desc *desc, const json_t *tree, enum rec_mode mode,
 	const char *root, const struct rec_source *source, void *rec, struct err *err);
 /* A new tree, the caller's. */
 json_t *rec_encode(const struct rec_desc *desc, const void *rec);
@@ -266,8 +266,8 @@ json_t *rec_encode(const struct rec_desc *desc, const void *rec);
 struct packed *rec_packed(const struct rec_desc *desc, const void *rec);
 
 /* The same from and to MessagePack. from has passed mp_check(); unknown fields are ignored. */
-int rec_unpack(const struct rec_desc *desc, const struct msgpack_object *from, void *rec, struct err *err);
-int rec_from_packed(const struct rec_desc *desc, const struct packed *from, void *rec, struct err *err);
+[[nodiscard]] int rec_unpack(const struct rec_desc *desc, const struct msgpack_object *from, void *rec, struct err *err);
+[[nodiscard]] int rec_from_packed(const struct rec_desc *desc, const struct packed *from, void *rec, struct err *err);
 /* Appends to it. */
 void rec_pack(const struct rec_desc *desc, const void *rec, struct buf *to);
 /* Deep copy; *to is overwritten, not freed. */
@@ -287,7 +287,7 @@ bool rec_equal(const struct rec_desc *desc, const void *a, const void *b);
 void rec_merge(const struct rec_desc *desc, void *to, const void *from);
 /* Fails if both set the same field, or key of a map, to different values, so that the order decided which of them
  * rec_merge() keeps. err names the first such field as a path from `root`. */
-int rec_check_agree(
+[[nodiscard]] int rec_check_agree(
 	const struct rec_desc *desc, const char *root, const void *a, const void *b, struct err *err);
 /* Whether rec_merge() would put this field of the record over another's. */
 bool rec_is_given(const struct rec_field *field, const void *rec);

@@ -92,13 +92,13 @@ void rec_merge(const struct rec_desc *desc, void *to, const void *from)
 
 /* --- agreement ---------------------------------------------------------------------------- */
 
-static int differ(const struct mp_path *at, const char *root, struct err *err)
+[[nodiscard]] static int differ(const struct mp_path *at, const char *root, struct err *err)
 {
 	(void)err_set(err, ERR_INVALID, "has different values");
 	return mp_wrap_path(err, root, at);
 }
 
-static int check_maps(const struct mp_path *at, const char *root, const struct strmap *a,
+[[nodiscard]] static int check_maps(const struct mp_path *at, const char *root, const struct strmap *a,
 	const struct strmap *b, struct err *err)
 {
 	for (size_t i = 0; i < a->n; i++) {
@@ -111,7 +111,7 @@ static int check_maps(const struct mp_path *at, const char *root, const struct s
 	return 0;
 }
 
-static int check_agree(const struct mp_path *at, const struct rec_desc *desc, const char *root,
+[[nodiscard]] static int check_agree(const struct mp_path *at, const struct rec_desc *desc, const char *root,
 	const void *a, const void *b, struct err *err)
 {
 	for (size_t i = 0; i < desc->n_fields; i++) {

@@ -53,7 +53,7 @@ static const struct rec_field access_fields[] = {
 		"the function is not as it was set up, so no container gets it"),
 };
 
-static int check_access(const void *rec, struct err *err)
+[[nodiscard]] static int check_access(const void *rec, struct err *err)
 {
 	const struct device_access *a = rec;
 

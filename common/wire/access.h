@@ -19,7 +19,7 @@ enum vfio_interface {
 extern const char *const vfio_interface_names[];
 
 /* The name of an RDMA device: "mlx5_2". */
-int check_rdma_name(const char *text, struct err *err);
+[[nodiscard]] int check_rdma_name(const char *text, struct err *err);
 
 /* Of a prepared device, as its manager reports it. */
 struct device_needs {

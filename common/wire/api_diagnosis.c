@@ -180,7 +180,7 @@ RECORD(rec_netns_findings, struct netns_findings, "namespace findings", NULL,
 
 /* --- netns.ask and netns.node.ask ---------------------------------------------------------- */
 
-static int check_host_address(const char *text, struct err *err)
+[[nodiscard]] static int check_host_address(const char *text, struct err *err)
 {
 	return (strchr(text, '/') ? check_ip_prefix : check_ip_address)(text, err);
 }

@@ -33,7 +33,7 @@
 #define MAX_WORD        32
 #define MAX_TEXT        1024
 
-int check_ip_span(const char *text, struct err *err);
+[[nodiscard]] int check_ip_span(const char *text, struct err *err);
 
 /* api_manager.c */
 extern const struct rec_desc rec_manager_hello, rec_manager_hello_result, rec_port_state,

@@ -32,7 +32,7 @@ RECORD(rec_manager_record, struct manager_record, "record", NULL,
 	REC_PACKED(struct manager_record, record, "record", REC_OPTIONAL,
 		"the manager's own; unset: there is none"));
 
-static int check_note(const char *text, struct err *err)
+[[nodiscard]] static int check_note(const char *text, struct err *err)
 {
 	if (!*text || strlen(text) >= DEVICE_LIST_NOTE_SIZE)
 		return err_set(

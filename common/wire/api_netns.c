@@ -20,7 +20,7 @@ FIELDS_OF(netns_socket_fields){
 		"the socket has whole Ethernet frames, also those for a guest behind the interface"),
 };
 
-static int check_netns_socket(const void *rec, struct err *err)
+[[nodiscard]] static int check_netns_socket(const void *rec, struct err *err)
 {
 	const struct netns_socket *s = rec;
 

@@ -84,7 +84,7 @@ struct manager_type {
 
 /* Whether a device takes these merged parameters: statd, the manager and `statctl check` all ask this. Returns 0, -1 or
  * FIT_INCOMPLETE. The message begins with "parameters". */
-int manager_fit(const struct manager_type *manager, struct candidate *candidate,
+[[nodiscard]] int manager_fit(const struct manager_type *manager, struct candidate *candidate,
 	const struct device_config *config, struct err *err);
 /* For list_examples(): one more device, which has a link. Borrowed. */
 struct device *manager_add_example(struct device_list *to);

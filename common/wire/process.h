@@ -16,4 +16,4 @@ char *process_left_open(void);
 /* The group of a program that stays root, for example netclaim-dmgr-dummy for dmgr-dummy. statd
  * distinguishes these programs by it, and they cannot change it. 0: the group does not exist, and
  * any process of root in group root is accepted. Call it while the process can read /etc/group. */
-int process_group_find(const char *program, gid_t *ret, struct err *err);
+[[nodiscard]] int process_group_find(const char *program, gid_t *ret, struct err *err);

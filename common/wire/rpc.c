@@ -434,7 +434,7 @@ void rpc_reply_err(struct rpc_call *call, const struct err *err)
 }
 
 /* err has why the request is not valid, if it is not. */
-static int check_request(const struct rpc_call *call, int first_fd, struct err *err)
+[[nodiscard]] static int check_request(const struct rpc_call *call, int first_fd, struct err *err)
 {
 	if (call->conn->n_calls > RPC_MAX_CALLS)
 		return err_set(err, ERR_BUSY, "%d calls are not answered yet", RPC_MAX_CALLS);

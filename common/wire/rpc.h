@@ -148,10 +148,10 @@ struct rpc_listen {
 /* Creates a socket at path, with mode 0660, our own user and this group. Removes a stale one;
  * ERR_CONFLICT: a process serves it. For the privileged phase of a start. Returns the descriptor or
  * -1. */
-int rpc_bind(const char *path, gid_t group, struct err *err);
+[[nodiscard]] int rpc_bind(const char *path, gid_t group, struct err *err);
 /* Lets peers connect to this socket, or to one that systemd has passed. They see the present user
  * of this process as the server, so call it after a change of user. */
-int rpc_admit(int fd, struct err *err);
+[[nodiscard]] int rpc_admit(int fd, struct err *err);
 /* Takes ownership of fd, which must be listening. def is borrowed and must stay valid. */
 struct rpc_server *rpc_server_new(
 	uv_loop_t *loop, int *fd, const struct rpc_listen *def, void *ctx);

@@ -58,10 +58,10 @@ int rpc_message_read(const msgpack_object *list, struct rpc_message *ret);
 void rpc_message_read_error(const struct rpc_message *m, struct err *ret);
 
 /* Each appends a complete message. Returns -1 if the peer would disconnect because of it. */
-int rpc_put_request(struct buf *out, enum api_method method, uint32_t id, const void *request,
+[[nodiscard]] int rpc_put_request(struct buf *out, enum api_method method, uint32_t id, const void *request,
 	uint64_t deadline_ms, struct err *err);
-int rpc_put_notification(struct buf *out, enum api_method method, const void *params, struct err *err);
-int rpc_put_result(struct buf *out, enum api_method method, uint32_t id, const void *result, struct err *err);
+[[nodiscard]] int rpc_put_notification(struct buf *out, enum api_method method, const void *params, struct err *err);
+[[nodiscard]] int rpc_put_result(struct buf *out, enum api_method method, uint32_t id, const void *result, struct err *err);
 void rpc_put_error(struct buf *out, uint32_t id, const struct err *error);
 
 /* --- rpc_stream.c ------------------------------------------------------------------------- */
@@ -122,7 +122,7 @@ void rpc_close_received(int *fds, size_t n);
  * what others send: a message that lacks its descriptors would end its connection. */
 bool rpc_few_fds_left(int fd);
 /* Reads SO_PEERCRED. */
-int rpc_peer_of(int fd, struct rpc_peer *ret, struct err *err);
+[[nodiscard]] int rpc_peer_of(int fd, struct rpc_peer *ret, struct err *err);
 /* Has the kernel refuse descriptors that are sent to this socket, or to one that it accepts
  * (SO_PASSRIGHTS, Linux 6.16). Older kernels let them through, and the connection ends when they
  * come. */

@@ -65,7 +65,7 @@ void rpc_message_read_error(const struct rpc_message *m, struct err *ret)
 /* --- writing ------------------------------------------------------------------------------ */
 
 /* A record, if the peer will take it: texts come from the kernel and from files, too. */
-static int put_record(struct buf *out, const struct rec_desc *desc, const void *rec, struct err *err)
+[[nodiscard]] static int put_record(struct buf *out, const struct rec_desc *desc, const void *rec, struct err *err)
 {
 	cleanup_mp_doc struct mp_doc doc = {};
 	const size_t begin = out->len;
@@ -75,7 +75,7 @@ static int put_record(struct buf *out, const struct rec_desc *desc, const void *
 }
 
 /* Whether the message is within the peer's bounds. */
-static int check_bounds(const struct buf *message, struct err *err)
+[[nodiscard]] static int check_bounds(const struct buf *message, struct err *err)
 {
 	struct mp_scan scan = {};
 

@@ -50,7 +50,7 @@ static bool may_connect(const struct rpc_listen *def, const struct rpc_peer *pee
 
 /* --- listening ---------------------------------------------------------------------------- */
 
-static int remove_stale(const struct sockaddr_un *address, struct err *err)
+[[nodiscard]] static int remove_stale(const struct sockaddr_un *address, struct err *err)
 {
 	cleanup_close int fd = -1;
 	const int is_served = socket_remove_stale(address, &fd, err);
@@ -233,7 +233,7 @@ struct rpc_client {
 	uint64_t n_failures; /* in a row, with that reason */
 };
 
-static int client_connect(const char *path, const struct rpc_listen *def, struct err *err)
+[[nodiscard]] static int client_connect(const char *path, const struct rpc_listen *def, struct err *err)
 {
 	cleanup_close int fd = -1;
 	struct sockaddr_un address;

@@ -192,7 +192,7 @@ void statd_client_waits(void *ctx UNUSED)
 
 /* --- life --------------------------------------------------------------------------------- */
 
-static int find_statd(const char *option, struct identity *ret, struct err *err)
+[[nodiscard]] static int find_statd(const char *option, struct identity *ret, struct err *err)
 {
 	if (identity_parse(option, ret, err) == 0)
 		return 0;

@@ -62,7 +62,7 @@ struct statd_client_role {
 };
 
 /* on_hello and on_lost of a process that only serves statd: both report that in its status. */
-int statd_client_serves(void *ctx, const void *result, struct err *err);
+[[nodiscard]] int statd_client_serves(void *ctx, const void *result, struct err *err);
 void statd_client_waits(void *ctx);
 
 enum statd_state {
@@ -94,7 +94,7 @@ struct statd_client {
 
 /* Call it while the process can read the databases of users and groups. If the process is not root
  * and statd's user does not exist, its own user is expected. role is borrowed. */
-int statd_client_open(struct statd_client *c, const struct statd_client_role *role,
+[[nodiscard]] int statd_client_open(struct statd_client *c, const struct statd_client_role *role,
 	const struct statd_client_options *options, struct err *err);
 /* Connects, and reconnects after each loss. */
 void statd_client_start(struct statd_client *c, uv_loop_t *loop);
@@ -108,7 +108,7 @@ void statd_client_set_ready(struct statd_client *c);
 /* NULL unless statd is ready. */
 struct rpc_conn *statd_client_conn(const struct statd_client *c);
 /* Fills err with the reason why statd is not ready. */
-int statd_client_missing(const struct statd_client *c, struct err *err);
+[[nodiscard]] int statd_client_missing(const struct statd_client *c, struct err *err);
 
 /* A step has failed without which this process is useless. what: for example "cannot serve". The
  * connection is closed after the pause unless it ends earlier. */

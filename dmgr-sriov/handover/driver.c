@@ -24,7 +24,7 @@ static const struct learnt *pool_of(const struct target *t)
 	return config && config->learnt ? config->learnt : &none;
 }
 
-static int waits_for_driver(const struct target *t, struct err *err)
+[[nodiscard]] static int waits_for_driver(const struct target *t, struct err *err)
 {
 	const bool is_for_guid = t->state->node_guid && !t->state->bound;
 
@@ -42,7 +42,8 @@ int driver_check_settled(struct sriov *s, struct manager_device *d, struct err *
 }
 
 /* Reads the function again when it is done. */
-static int change(struct target *t, const char *driver, unsigned wait_ms, struct err *err)
+[[nodiscard]] static int change(
+	struct target *t, const char *driver, unsigned wait_ms, struct err *err)
 {
 	const int rc =
 		rebind(&t->s->rebinds, t->s->provisioner, t->state->addr, driver, wait_ms, err);
@@ -94,7 +95,7 @@ int driver_record(struct target *t, struct err *err)
 	return 0;
 }
 
-static int check_files(const struct target *t, struct err *err)
+[[nodiscard]] static int check_files(const struct target *t, struct err *err)
 {
 	struct vfio_group group;
 	unsigned cdev;
@@ -119,7 +120,7 @@ int driver_try(struct sriov *s, struct manager_device *d, struct err *err)
 }
 
 /* A function that the claim has bound goes back to the kernel's driver, so that the other pod cannot open it. */
-static int check_numbers(struct target *t, struct err *err)
+[[nodiscard]] static int check_numbers(struct target *t, struct err *err)
 {
 	struct err later;
 
@@ -179,7 +180,7 @@ int driver_check_closed(const struct target *t, struct err *err)
 }
 
 /* Some drivers create the link only after they have answered. It has another index. */
-static int await_link(struct target *t, struct err *err)
+[[nodiscard]] static int await_link(struct target *t, struct err *err)
 {
 	if (!target_has_link(t))
 		return target_waits_for(t, "the new link", err);

@@ -25,7 +25,7 @@ static bool is_soft(const struct target *t)
 
 /* --- before the claim --------------------------------------------------------------------- */
 
-static int find_soft(
+[[nodiscard]] static int find_soft(
 	const struct target *t, struct nl *host, struct rdma_device *ret, struct err *err)
 {
 	cleanup_free char *path = NULL;
@@ -37,7 +37,7 @@ static int find_soft(
 	return sysfs_has(t->s->sys_fd, path) ? 0 : 1;
 }
 
-static int find_device(
+[[nodiscard]] static int find_device(
 	const struct target *t, struct nl *host, struct rdma_device *ret, struct err *err)
 {
 	const int rc = *t->vf.around.rdma ? rdma_find_by_name(host, t->vf.around.rdma, ret, err)
@@ -144,7 +144,8 @@ int function_rdma_before_move(const struct target *t, struct err *err)
 }
 
 /* ENFILE: one of this name is still being deleted. EEXIST: the link has one. */
-static int add_soft(const struct target *t, struct nl *nl, const char *if_name, struct err *err)
+[[nodiscard]] static int add_soft(
+	const struct target *t, struct nl *nl, const char *if_name, struct err *err)
 {
 	const struct err passing = {.sys = EBUSY};
 	struct patience patience = {};
@@ -205,7 +206,7 @@ static struct rec_int find_gid(
 }
 
 /* 1: it is not on the host. */
-static int find_on_host(const struct target *t, const struct device_rdma *request,
+[[nodiscard]] static int find_on_host(const struct target *t, const struct device_rdma *request,
 	struct nl *host, struct nl *pod, struct rdma_device *ret, struct err *err)
 {
 	if (!is_soft(t))
@@ -216,7 +217,8 @@ static int find_on_host(const struct target *t, const struct device_rdma *reques
 	return rdma_find_by_name(host, t->state->rdma->name, ret, err);
 }
 
-static int check_is_in_pod(const struct target *t, struct nl *pod, struct err *err)
+[[nodiscard]] static int check_is_in_pod(
+	const struct target *t, struct nl *pod, struct err *err)
 {
 	const struct rdma_state *rdma = t->state->rdma;
 	struct rdma_device device;
@@ -232,7 +234,7 @@ static int check_is_in_pod(const struct target *t, struct nl *pod, struct err *e
 }
 
 /* A device in software gets its number only now. It does not stay if another pod can open it. */
-static int check_new_files(const struct target *t, struct err *err)
+[[nodiscard]] static int check_new_files(const struct target *t, struct err *err)
 {
 	struct err later;
 
@@ -244,7 +246,7 @@ static int check_new_files(const struct target *t, struct err *err)
 }
 
 /* The kernel has made the link of InfiniBand anew. */
-static int mark_new_link(struct target *t, struct err *err)
+[[nodiscard]] static int mark_new_link(struct target *t, struct err *err)
 {
 	if (!t->state->rdma->moves_first.v)
 		return 0;

@@ -58,7 +58,7 @@ static void expect_new_link(struct target *t)
 		free(take_ptr(state->link->mac));
 }
 
-static int record_link(struct target *t, struct err *err)
+[[nodiscard]] static int record_link(struct target *t, struct err *err)
 {
 	const struct vf_state *state = t->state;
 	struct patience patience = {};
@@ -76,7 +76,7 @@ static int record_link(struct target *t, struct err *err)
 
 /* Saves the settings of link and port before this claim, unless the device's state has them already
  * from observe or an earlier setup. */
-static int record(struct target *t, struct err *err)
+[[nodiscard]] static int record(struct target *t, struct err *err)
 {
 	const bool is_new = !t->state->link && target_has_link(t);
 
@@ -125,7 +125,7 @@ static bool stays_down(const struct manager_device *d)
 	return vf_state_is_physical(d->state) || changes_port(d) || (config && config->vf && config->vf->guid);
 }
 
-static int set_ethtool(const struct target *t, struct err *err)
+[[nodiscard]] static int set_ethtool(const struct target *t, struct err *err)
 {
 	const struct device_alloc *a = t->d->alloc;
 
@@ -138,7 +138,7 @@ static int set_ethtool(const struct target *t, struct err *err)
 }
 
 /* is_setup: as for port_mac_set(). */
-static int set_port(struct target *t, bool is_setup, struct err *err)
+[[nodiscard]] static int set_port(struct target *t, bool is_setup, struct err *err)
 {
 	struct nl *host = &t->s->host.nl;
 
@@ -150,12 +150,12 @@ static int set_port(struct target *t, bool is_setup, struct err *err)
 	return port_set(host, t->d->alloc, &t->vf, err);
 }
 
-static int apply(struct target *t, bool is_setup, struct err *err)
+[[nodiscard]] static int apply(struct target *t, bool is_setup, struct err *err)
 {
 	return set_port(t, is_setup, err) < 0 || set_ethtool(t, err) < 0 ? target_failed(err) : 0;
 }
 
-static int reclaim_link(struct target *t, const struct link_origin *origin, struct err *err)
+[[nodiscard]] static int reclaim_link(struct target *t, const struct link_origin *origin, struct err *err)
 {
 	struct patience patience = {};
 
@@ -183,7 +183,7 @@ static struct link_origin between_sandboxes(const struct manager_device *d)
 }
 
 /* The link and the RDMA device that the bind has made get the settings and the name of the old ones. */
-static int set_guid(struct target *t, struct err *err)
+[[nodiscard]] static int set_guid(struct target *t, struct err *err)
 {
 	const int rc = port_guid_set(t, err);
 	struct link_origin origin;
@@ -197,7 +197,7 @@ static int set_guid(struct target *t, struct err *err)
 }
 
 /* All that a setup changes. Whether the port is locked must be in the record before the port is written. */
-static int set_up(struct target *t, struct err *err)
+[[nodiscard]] static int set_up(struct target *t, struct err *err)
 {
 	int rc = set_guid(t, err);
 
@@ -218,7 +218,7 @@ static int set_up(struct target *t, struct err *err)
 
 /* The MAC address first: after its trust has changed, a function of ixgbe can set nothing until it is up again
  * (ixgbe_ndo_set_vf_trust()). */
-static int restore_port(struct target *t, struct err *err)
+[[nodiscard]] static int restore_port(struct target *t, struct err *err)
 {
 	struct nl *host = &t->s->host.nl;
 
@@ -227,7 +227,7 @@ static int restore_port(struct target *t, struct err *err)
 	return port_restore(host, t->d->alloc, &t->vf, t->state, err);
 }
 
-static int release_link(const struct target *t, struct err *err)
+[[nodiscard]] static int release_link(const struct target *t, struct err *err)
 {
 	if (t->state->link && PATIENTLY(link_release(&t->s->host.nl, t->d->mark, t->state->link, err), err) < 0)
 		return -1;
@@ -283,7 +283,7 @@ static int unchanged(const struct manager_device *d, int rc, struct device *ret)
 }
 
 /* A driver that was bound anew for the claim's GUID may not have made its link yet. */
-static int check_for_setup(const struct target *t, struct err *err)
+[[nodiscard]] static int check_for_setup(const struct target *t, struct err *err)
 {
 	return t->state->node_guid && !target_has_link(t) ? 0 : target_check(t, err);
 }
@@ -317,7 +317,7 @@ int sriov_setup(void *ctx, struct manager_device *d, struct device *ret, struct 
 }
 
 /* A function may be without a driver for long. nrihookd takes "unavailable" for no answer, and repeats the attach at once. */
-static int open_for_pod(struct sriov *s, struct manager_device *d, struct target *t, struct err *err)
+[[nodiscard]] static int open_for_pod(struct sriov *s, struct manager_device *d, struct target *t, struct err *err)
 {
 	if (target_open(s, d, t, err) == 0)
 		return 0;
@@ -369,12 +369,12 @@ static bool is_reset(const struct target *t)
 }
 
 /* Gives the next pod a new link, without any setting of this one. */
-static int reset_function(struct target *t, struct err *err)
+[[nodiscard]] static int reset_function(struct target *t, struct err *err)
 {
 	return is_reset(t) && !t->is_renewed && !pci_driver_has_no_link(t->vf.driver) ? driver_renew_now(t, err) : 0;
 }
 
-static int leave_ports(const struct target *t, struct err *err)
+[[nodiscard]] static int leave_ports(const struct target *t, struct err *err)
 {
 	if (!vf_state_is_physical(t->state))
 		return port_leave(&t->s->host.nl, t->d->alloc, &t->vf, err);
@@ -384,7 +384,7 @@ static int leave_ports(const struct target *t, struct err *err)
 
 /* Frees a leftover that an audit has found, of which only the mark is known. Its next user must not
  * be in a claim's VLAN. */
-static int free_leftover(struct target *t, struct err *err)
+[[nodiscard]] static int free_leftover(struct target *t, struct err *err)
 {
 	if (leave_ports(t, err) < 0 || reset_function(t, err) < 0)
 		return -1;
@@ -402,7 +402,7 @@ static bool is_gone(const struct manager_device *d, const struct err *err)
 	return true;
 }
 
-static int open_to_free(
+[[nodiscard]] static int open_to_free(
 	struct sriov *s, struct manager_device *d, struct target *t, struct err *err)
 {
 	if (target_open(s, d, t, err) == 0)
@@ -414,7 +414,7 @@ static int open_to_free(
 
 /* A CNI plugin, or a sandbox that ended before it was called, has left the link with another name, address, MTU or
  * alias. The function is still this claim's, whatever its mark is. */
-static int restore_after_cni(struct target *t, struct err *err)
+[[nodiscard]] static int restore_after_cni(struct target *t, struct err *err)
 {
 	return t->d->alloc->by_cni.v && t->state->link && target_has_link(t) ? reclaim_link(t, t->state->link, err) : 0;
 }
@@ -427,7 +427,7 @@ static bool was_never_set_up(const struct target *t)
 }
 
 /* A function that had no link when it was claimed has got one since, and a mark. */
-static int remove_mark(const struct target *t, struct err *err)
+[[nodiscard]] static int remove_mark(const struct target *t, struct err *err)
 {
 	if (t->state->link || !target_has_link(t) || !t->d->is_prepared)
 		return 0;
@@ -436,7 +436,7 @@ static int remove_mark(const struct target *t, struct err *err)
 
 /* The port first, so that the kernel's driver does not start in the claim's VLAN, or with its address. Its new link gets the
  * settings of the old one. */
-static int free_rebound(struct target *t, struct err *err)
+[[nodiscard]] static int free_rebound(struct target *t, struct err *err)
 {
 	struct nl *host = &t->s->host.nl;
 	const struct device_alloc *a = t->d->alloc;
@@ -462,7 +462,7 @@ static int free_rebound(struct target *t, struct err *err)
 	return 0;
 }
 
-static int free_function(struct target *t, struct err *err)
+[[nodiscard]] static int free_function(struct target *t, struct err *err)
 {
 	/* a reset brings the link back from wherever it is, and finishes one that was cut off */
 	if (!is_reset(t) && (target_check_link(t, err) < 0 || (t->d->is_prepared && target_mark(t, err) < 0)))
@@ -510,7 +510,7 @@ int sriov_free(void *ctx, struct manager_device *d, struct err *err)
 
 /* The node may have begun to use the link since the setup. A route by a port with the claim's settings is not the node's own: a
  * network manager has brought the link up in the claim's VLAN. */
-static int check_still_unused(const struct target *t, struct err *err)
+[[nodiscard]] static int check_still_unused(const struct target *t, struct err *err)
 {
 	struct link_info link = t->link;
 
@@ -520,7 +520,7 @@ static int check_still_unused(const struct target *t, struct err *err)
 
 /* A function that was made anew since setup has none of the claim's settings, and one that has been in a pod has those of its
  * link's driver no more. A link that is not on the host is in the pod already, or the move reports it as missing. */
-static int apply_again(struct sriov *s, struct manager_device *d, struct err *err)
+[[nodiscard]] static int apply_again(struct sriov *s, struct manager_device *d, struct err *err)
 {
 	const bool has_settings = changes_port(d) || (d->alloc->config && d->alloc->config->ethtool);
 	cleanup_target struct target t = {.detail = PCI_NAMES};
@@ -541,7 +541,7 @@ static int apply_again(struct sriov *s, struct manager_device *d, struct err *er
 	return apply(&t, false, err) < 0 ? -1 : function_rdma_before_move(&t, err);
 }
 
-static int check_has_link(const struct vf_state *state, struct err *err)
+[[nodiscard]] static int check_has_link(const struct vf_state *state, struct err *err)
 {
 	if (state->link && !state->bound)
 		return 0;
@@ -551,7 +551,7 @@ static int check_has_link(const struct vf_state *state, struct err *err)
 
 /* ixgbevf and igbvf cannot start without their physical function (ixgbevf_open()). A link that is missing is reported without
  * an errno, and one that its driver has detached with ENODEV. */
-static int attach_failed(const struct sriov *s, const struct vf_state *state, struct err *err)
+[[nodiscard]] static int attach_failed(const struct sriov *s, const struct vf_state *state, struct err *err)
 {
 	const struct seen_pf *pf = vf_state_is_physical(state) || !state->pf_addr ? NULL : uplinks_find(s, state->pf_addr);
 	char if_name[IFNAMSIZ];
@@ -597,7 +597,7 @@ int sriov_rdma(void *ctx, struct manager_device *d, const struct device_rdma *re
 	return rc;
 }
 
-static int take_link(struct sriov *s, struct manager_device *d, const struct device_attach *a,
+[[nodiscard]] static int take_link(struct sriov *s, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct err *err)
 {
 	const struct link_origin origin = between_sandboxes(d);

@@ -51,7 +51,8 @@ void planned_settings_add_proven(struct sriov *s, const struct manager_device *d
 }
 
 /* mlx5_eswitch_set_vport_vlan() and mlx5e_set_vf_vlan() in Linux. */
-static int check_mlx5(const struct vf_state *state, const char *parameter, struct err *err)
+[[nodiscard]] static int check_mlx5(
+	const struct vf_state *state, const char *parameter, struct err *err)
 {
 	if (!state->driver || !str_has_prefix(state->driver, "mlx5"))
 		return 0;

@@ -11,4 +11,5 @@
 /* Remembers the settings of a restored allocation. */
 void planned_settings_add_proven(struct sriov *s, const struct manager_device *d);
 /* Fails for a setting that the adapter is known to refuse. Sets d->note if a setting is not proven. */
-int planned_settings_check(const struct sriov *s, struct manager_device *d, struct err *err);
+[[nodiscard]] int planned_settings_check(
+	const struct sriov *s, struct manager_device *d, struct err *err);

@@ -80,7 +80,8 @@ static bool roce_lacks_guid(const struct target *t, const char *own)
 
 /* The function's own GUID. It is locally administered, and no multicast address.
  * Subnet managers have these GUIDs in their partitions, so every release must compute the same. */
-static int derive(const struct target *t, char out[static VF_GUID_SIZE], struct err *err)
+[[nodiscard]] static int derive(
+	const struct target *t, char out[static VF_GUID_SIZE], struct err *err)
 {
 	static const uint8_t key[SIPHASH_KEY_SIZE];
 	cleanup_link_info struct link_info pf = {};
@@ -114,7 +115,7 @@ static const char *guid_of_claim(const struct target *t)
 
 /* --- before the claim --------------------------------------------------------------------- */
 
-static int record_infiniband(struct target *t, struct err *err)
+[[nodiscard]] static int record_infiniband(struct target *t, struct err *err)
 {
 	struct vf_port now = {};
 	const int rc = port_read(&t->s->host.nl, &t->vf, &now, err);
@@ -146,7 +147,7 @@ static void warn_of_no_guid(const struct target *t, const char *why)
 		t->d->note);
 }
 
-static int record_roce(struct target *t, struct err *err)
+[[nodiscard]] static int record_roce(struct target *t, struct err *err)
 {
 	const struct device_config *config = t->d->alloc->config;
 	char own[VF_GUID_SIZE] = "";
@@ -193,7 +194,7 @@ int port_guid_record(struct target *t, struct err *err)
 /* --- InfiniBand --------------------------------------------------------------------------- */
 
 /* Writes this GUID, or with NULL those of the function itself: what it had before the claim, if that is valid. */
-static int write_guids(
+[[nodiscard]] static int write_guids(
 	const struct target *t, const char *guid, struct vf_port *ret, struct err *err)
 {
 	const char *node = guid ? guid : t->state->node_guid;
@@ -218,7 +219,7 @@ static bool has_kernel_driver(const struct target *t)
 	return !t->state->bound && t->state->link;
 }
 
-static int set_infiniband(struct target *t, struct err *err)
+[[nodiscard]] static int set_infiniband(struct target *t, struct err *err)
 {
 	struct vf_port port;
 	int rc;
@@ -238,7 +239,7 @@ static int set_infiniband(struct target *t, struct err *err)
 		t->link.mac);
 }
 
-static int restore_infiniband(struct target *t, struct err *err)
+[[nodiscard]] static int restore_infiniband(struct target *t, struct err *err)
 {
 	const char *guid = guid_of_claim(t);
 	struct vf_port port;
@@ -254,7 +255,7 @@ static int restore_infiniband(struct target *t, struct err *err)
 /* --- RoCE --------------------------------------------------------------------------------- */
 
 /* Sets the function's own MAC address at a port that has none, or clears it. Any other address has made a GUID already. */
-static int set_own_mac(const struct target *t, bool is_wanted, struct err *err)
+[[nodiscard]] static int set_own_mac(const struct target *t, bool is_wanted, struct err *err)
 {
 	char own[VF_MAC_SIZE];
 	struct vf_port port;
@@ -268,7 +269,7 @@ static int set_own_mac(const struct target *t, bool is_wanted, struct err *err)
 	return port_write(&t->s->host.nl, &t->vf, PORT_MAC, &port, err);
 }
 
-static int set_roce(struct target *t, struct err *err)
+[[nodiscard]] static int set_roce(struct target *t, struct err *err)
 {
 	int rc;
 

@@ -9,7 +9,7 @@
 #include "dmgr-sriov/handover/target.h"
 
 /* Saves them if they will be set. Refuses the parameters that are for the other kind of function. */
-int port_guid_record(struct target *t, struct err *err);
-int port_guid_set(struct target *t, struct err *err);
+[[nodiscard]] int port_guid_record(struct target *t, struct err *err);
+[[nodiscard]] int port_guid_set(struct target *t, struct err *err);
 /* Never writes an invalid GUID. Completes a bind that was cut off. */
-int port_guid_restore(struct target *t, struct err *err);
+[[nodiscard]] int port_guid_restore(struct target *t, struct err *err);

@@ -17,7 +17,7 @@ static bool is_between_drivers(const struct target *t, const struct err *err)
 	       (t->state->is_nic.v || (*t->vf.pf_name && t->vf.id == t->state->vf_id.v));
 }
 
-static int read_function(struct target *t, struct err *err)
+[[nodiscard]] static int read_function(struct target *t, struct err *err)
 {
 	const struct vf_state *state = t->state;
 	const int rc =
@@ -109,7 +109,7 @@ int target_check_owner(const struct target *t, struct err *err)
 }
 
 /* The record and the inventory are text; the kernel takes any bytes for a name. */
-static int check_name(const struct target *t, struct err *err)
+[[nodiscard]] static int check_name(const struct target *t, struct err *err)
 {
 	char name[IFNAMSIZ];
 
@@ -136,7 +136,7 @@ int target_check_link_unused(
 }
 
 /* Only until the link has the claim's mark: it is the node's until then. */
-static int check_unused(const struct target *t, struct err *err)
+[[nodiscard]] static int check_unused(const struct target *t, struct err *err)
 {
 	const bool is_physical = vf_state_is_physical(t->state);
 

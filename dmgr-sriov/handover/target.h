@@ -26,26 +26,27 @@ struct target {
 #define KIND_AND_ADDR(state) vf_state_is_physical(state) ? "physical" : "virtual", (state)->addr
 
 /* Call target_fini() for *t, also after a failure. ERR_NOT_FOUND: it does not exist. */
-int target_open(struct sriov *s, struct manager_device *d, struct target *t, struct err *err);
+[[nodiscard]] int target_open(
+	struct sriov *s, struct manager_device *d, struct target *t, struct err *err);
 /* Reads function and link again. */
-int target_refresh(struct target *t, struct err *err);
+[[nodiscard]] int target_refresh(struct target *t, struct err *err);
 void target_fini(struct target *t);
 #define cleanup_target __attribute__((cleanup(target_fini)))
 
 bool target_has_link(const struct target *t);
 /* Gives its link the claim's mark, if it has a link. t->link keeps the earlier alias. */
-int target_mark(const struct target *t, struct err *err);
+[[nodiscard]] int target_mark(const struct target *t, struct err *err);
 
 /* ERR_BUSY if it must have a link, and the host has it not. */
-int target_check_link(const struct target *t, struct err *err);
-int target_check_owner(const struct target *t, struct err *err);
+[[nodiscard]] int target_check_link(const struct target *t, struct err *err);
+[[nodiscard]] int target_check_owner(const struct target *t, struct err *err);
 /* Fails if the node uses this link, which is the function's. */
-int target_check_link_unused(
+[[nodiscard]] int target_check_link_unused(
 	const struct target *t, const struct link_info *link, struct err *err);
 /* All checks before a setup. */
-int target_check(const struct target *t, struct err *err);
+[[nodiscard]] int target_check(const struct target *t, struct err *err);
 
 /* Has statd repeat the call; what completes "it waits for". Returns MANAGER_UNFINISHED. */
-int target_waits_for(const struct target *t, const char *what, struct err *err);
+[[nodiscard]] int target_waits_for(const struct target *t, const char *what, struct err *err);
 /* Makes a failure's kind say whether a retry can help. Returns -1. */
-int target_failed(struct err *err);
+[[nodiscard]] int target_failed(struct err *err);

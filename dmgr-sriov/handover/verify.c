@@ -25,7 +25,7 @@ static int is_lost(struct device_verdict *ret, bool is_back, char *why)
 }
 
 /* A route in the claim's VLAN is not the node's own: a network manager has brought the link up there. */
-static int verify_unused(
+[[nodiscard]] static int verify_unused(
 	const struct target *t, struct device_verdict *ret, const char *why, struct err *err)
 {
 	const struct device_config *config = t->d->alloc->config;
@@ -45,8 +45,8 @@ static int verify_unused(
 }
 
 /* After a restart the watch begins here. link_mac is as for port_watch_compare(). */
-static int verify_port(struct sriov *s, struct manager_device *d, const char *link_mac,
-	struct device_verdict *ret, struct err *err)
+[[nodiscard]] static int verify_port(struct sriov *s, struct manager_device *d,
+	const char *link_mac, struct device_verdict *ret, struct err *err)
 {
 	cleanup_target struct target t = {.detail = PCI_NAMES};
 	const struct vf_state *state = d->state;
@@ -63,7 +63,8 @@ static int verify_port(struct sriov *s, struct manager_device *d, const char *li
 	return MIN(rc, 0);
 }
 
-static int verify_in_pod(const struct target *t, struct device_verdict *ret, struct err *err)
+[[nodiscard]] static int verify_in_pod(
+	const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	if (target_has_link(t))
 		return verify_unused(t, ret, "its link is on the host, not in the pod", err);
@@ -81,7 +82,8 @@ static bool has_new_link(const struct target *t)
 	       !link_mark_is(t->link.alias, t->d->mark);
 }
 
-static int verify_on_host(const struct target *t, struct device_verdict *ret, struct err *err)
+[[nodiscard]] static int verify_on_host(
+	const struct target *t, struct device_verdict *ret, struct err *err)
 {
 	const bool is_on_vfio = strcmp(t->vf.driver, DRIVER_VFIO) == 0;
 

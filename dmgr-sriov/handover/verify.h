@@ -5,6 +5,7 @@
 
 #include "dmgr-sriov/state/context.h"
 
-int sriov_verify(
+[[nodiscard]] int sriov_verify(
 	void *ctx, struct manager_device *d, struct device_verdict *ret, struct err *err);
-int sriov_mend(void *ctx, struct manager_device *d, struct port_state *ret, struct err *err);
+[[nodiscard]] int sriov_mend(
+	void *ctx, struct manager_device *d, struct port_state *ret, struct err *err);

@@ -71,7 +71,7 @@ static bool awaits_bind(const struct sriov *s, const char *device)
 }
 
 /* For a lost device that would get a new number. */
-static int check_is_highest(
+[[nodiscard]] static int check_is_highest(
 	const struct target *t, const struct series *series, struct err *err)
 {
 	const struct device_alloc *a = t->d->alloc;
@@ -88,7 +88,8 @@ static int check_is_highest(
 	return 0;
 }
 
-static int check_series(const struct target *t, const struct series *series, struct err *err)
+[[nodiscard]] static int check_series(
+	const struct target *t, const struct series *series, struct err *err)
 {
 	const struct device_alloc *a = t->d->alloc;
 	const struct file_number next = next_of(series);
@@ -124,7 +125,7 @@ int vfio_turn_check(const struct target *t, struct err *err)
 	return rc;
 }
 
-static int check_number(
+[[nodiscard]] static int check_number(
 	const struct target *t, enum file_series series, unsigned number, struct err *err)
 {
 	const struct file_number file = file_number_of(series, number);

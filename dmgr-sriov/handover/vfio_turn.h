@@ -9,6 +9,6 @@
 
 /* Whether the function may be bound to vfio-pci now. MANAGER_UNFINISHED while another bind runs; ERR_BUSY if another
  * claim must be repaired first, or end. */
-int vfio_turn_check(const struct target *t, struct err *err);
+[[nodiscard]] int vfio_turn_check(const struct target *t, struct err *err);
 /* For a function that is on vfio-pci: ERR_BUSY if another claim has the number of one of its files. */
-int vfio_turn_check_bound(const struct target *t, struct err *err);
+[[nodiscard]] int vfio_turn_check_bound(const struct target *t, struct err *err);

@@ -302,7 +302,7 @@ static void note_unreadable_pfs(struct sriov *s, struct device_list *to)
 	}
 }
 
-static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
+[[nodiscard]] static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
 {
 	const struct pci_scan *scan = &s->scan;
 	cleanup_free const char **names = xcalloc(scan->n_vfs, sizeof(*names));
@@ -312,7 +312,7 @@ static int read_links(struct sriov *s, struct link_table *ret, struct err *err)
 	return link_table_read(&s->host.nl, names, scan->n_vfs, ret, err);
 }
 
-static int offer_all(struct sriov *s, const struct ports *ports, struct device_list *to, struct err *err)
+[[nodiscard]] static int offer_all(struct sriov *s, const struct ports *ports, struct device_list *to, struct err *err)
 {
 	struct offering o = {.s = s, .ports = ports, .to = to};
 

@@ -5,5 +5,5 @@
 
 #include "dmgr-sriov/state/context.h"
 
-int sriov_discover(void *ctx, struct device_list *ret, struct err *err);
+[[nodiscard]] int sriov_discover(void *ctx, struct device_list *ret, struct err *err);
 manager_device_op sriov_restore;

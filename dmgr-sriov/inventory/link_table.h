@@ -12,7 +12,7 @@ struct link_table {
 
 /* Reads the links with these names, as far as they exist, and unless there are no names the uppers. Names may be in any
  * order and occur twice; "" is ignored. After a failure *ret is empty. */
-int link_table_read(
+[[nodiscard]] int link_table_read(
 	struct nl *nl, const char *const *names, size_t n_names, struct link_table *ret, struct err *err);
 /* Borrowed; NULL: no such link. */
 const struct link_info *link_table_find(const struct link_table *table, const char *name);

@@ -15,7 +15,7 @@ enum pci_scope nics_scope(const struct sriov *s);
 void nics_select(struct sriov *s, struct pci_scan *scan);
 /* ERR_CONFLICT if the node has an IP address on the link of this NIC or physical function. That is no obstacle if `nics` names
  * exactly this adapter, or if a pool hands such addresses to pods. */
-int nics_check_addresses(
+[[nodiscard]] int nics_check_addresses(
 	struct sriov *s, const char *addr, const struct link_info *link, struct err *err);
 /* Adds a note for each entry of `nics` that names nothing in s->scan. */
 void nics_note_missing(struct sriov *s, struct device_list *to);

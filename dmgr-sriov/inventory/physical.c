@@ -48,7 +48,7 @@ static bool is_elsewhere(const struct sriov *s, const struct port *p, const stru
 	       !pci_driver_has_no_link(vf->driver) && !held_by_claim(s, vf->addr);
 }
 
-static int check_port(struct sriov *s, const struct port *p, struct err *err)
+[[nodiscard]] static int check_port(struct sriov *s, const struct port *p, struct err *err)
 {
 	cleanup_uppers struct uppers uppers = {};
 
@@ -69,7 +69,7 @@ static int check_port(struct sriov *s, const struct port *p, struct err *err)
 }
 
 /* Kernels before 6.15 do not report that the uplink of a switch cannot move (mlx5e_fix_features()). */
-static int check_movable(const struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err)
+[[nodiscard]] static int check_movable(const struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err)
 {
 	const struct seen_pf *pf = uplinks_find(s, pf_addr);
 
@@ -101,7 +101,7 @@ int physical_check_unused(
 }
 
 /* Records the spoof check of each port in vf_macs. */
-static int record_spoof_checks(struct sriov *s, const char *pf_name, struct vf_state *state, struct err *err)
+[[nodiscard]] static int record_spoof_checks(struct sriov *s, const char *pf_name, struct vf_state *state, struct err *err)
 {
 	cleanup_buf struct buf checks = BUF_INIT;
 
@@ -129,7 +129,7 @@ int physical_record(struct sriov *s, const char *pf_name, struct vf_state *state
 	return record_spoof_checks(s, pf_name, state, err);
 }
 
-static int return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf, struct err *err)
+[[nodiscard]] static int return_mac(struct sriov *s, const char *was, const char *now, const struct pci_vf *vf, struct err *err)
 {
 	const size_t at = (size_t)vf->id * VF_MAC_DIGITS;
 	cleanup_link_info struct link_info link = {};
@@ -146,7 +146,7 @@ static int return_mac(struct sriov *s, const char *was, const char *now, const s
 	return port_mac_return(&s->host.nl, vf, mac, link.mac, err);
 }
 
-static int leave_port(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,
+[[nodiscard]] static int leave_port(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,
 	const char *macs, const struct pci_vf *vf, struct err *err)
 {
 	const char *checks = state->vf_spoof_checks;

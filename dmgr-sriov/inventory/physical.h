@@ -9,10 +9,10 @@
 /* Whether a claim can have this link. ERR_CONFLICT if the node uses it or that of a virtual function
  * (common/manager/node/node_use.h), or if the link of a virtual function is in another namespace without a claim. ERR_INVALID if
  * it cannot move. */
-int physical_check_unused(
+[[nodiscard]] int physical_check_unused(
 	struct sriov *s, const char *pf_addr, const struct link_info *link, struct err *err);
 /* Adds to the state what a pod could change and the link's own settings do not have. */
-int physical_record(struct sriov *s, const char *pf_name, struct vf_state *state, struct err *err);
+[[nodiscard]] int physical_record(struct sriov *s, const char *pf_name, struct vf_state *state, struct err *err);
 /* Restores that, and gives the ports of its virtual functions the settings of port_leave(), whatever a pod has set. */
-int physical_restore(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,
+[[nodiscard]] int physical_restore(struct sriov *s, const struct device_alloc *a, const struct vf_state *state,
 	const char *pf_name, struct err *err);

@@ -7,7 +7,7 @@
 
 /* Reads sysfs into s->scan, which stays valid until scan_end(). Of a scan that is there already, it uses what is still
  * valid. */
-int scan_begin(struct sriov *s, struct err *err);
+[[nodiscard]] int scan_begin(struct sriov *s, struct err *err);
 /* Saves the state of all links, for the next comparison and for events. */
 void scan_save(struct sriov *s);
 /* Adds to a function what sysfs does not have. link is its link on the host, or NULL. */

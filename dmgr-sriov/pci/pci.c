@@ -134,7 +134,7 @@ static bool has_index(int devices, const struct pci_vf *vf, unsigned id)
 	return sysfs_read_link(devices, path, addr, sizeof(addr), &none) == 0 && strcmp(addr, vf->addr) == 0;
 }
 
-static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
+[[nodiscard]] static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct pf *pf = get_pf(devices, pfs, vf->pf_addr);
 	const struct virtfn *virtfn;
@@ -159,7 +159,7 @@ static int find_in_pf(int devices, struct pf_list *pfs, struct pci_vf *vf, struc
 	return 0;
 }
 
-static int read_class(int device, struct shared *shared, struct err *err)
+[[nodiscard]] static int read_class(int device, struct shared *shared, struct err *err)
 {
 	if (!shared->has_class &&
 		sysfs_read_number(device, "class", 0, UINT32_MAX, &shared->class, err) < 0)
@@ -169,7 +169,7 @@ static int read_class(int device, struct shared *shared, struct err *err)
 }
 
 /* 1: it is no virtual function, or none of an Ethernet or InfiniBand adapter. */
-static int identify(
+[[nodiscard]] static int identify(
 	int devices, int device, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct err link = ERR_INIT;
@@ -198,7 +198,7 @@ static int identify(
 }
 
 /* err is the first failure, and what can be read is in *vf. */
-static int read_ids(int device, struct shared *shared, struct pci_vf *vf, struct err *err)
+[[nodiscard]] static int read_ids(int device, struct shared *shared, struct pci_vf *vf, struct err *err)
 {
 	struct err later;
 	int rc;
@@ -230,7 +230,7 @@ static void read_surroundings(int devices, int device, struct shared *shared, st
 }
 
 /* Reads on past what cannot be read; err is the first failure. */
-static int read_properties(
+[[nodiscard]] static int read_properties(
 	int devices, int device, struct pf_list *pfs, struct pci_vf *vf, struct err *err)
 {
 	struct shared *shared = &get_pf(devices, pfs, vf->pf_addr)->vfs;
@@ -251,7 +251,7 @@ static int read_properties(
 }
 
 /* 1: it is no virtual function, or it is no more. */
-static int read_vf(
+[[nodiscard]] static int read_vf(
 	int devices, struct pf_list *pfs, const char *addr, struct pci_vf *vf, struct err *err)
 {
 	cleanup_close int device = openat(devices, addr, O_PATH | O_DIRECTORY | O_CLOEXEC);
@@ -292,7 +292,7 @@ static bool is_of_network(int device, struct shared *own)
 }
 
 /* 1: it is none of this scope, or it is no more. Reads on without a driver. sysfs numbers its directories as they are made. */
-static int read_physical(
+[[nodiscard]] static int read_physical(
 	int devices, struct pf_list *pfs, const char *addr, enum pci_scope scope, struct pci_vf *vf, struct err *err)
 {
 	struct err none;

@@ -52,24 +52,24 @@ enum pci_scope {
 };
 
 /* *ret is for pci_scan_fini(). */
-int pci_scan(int sys_fd, enum pci_scope scope, struct pci_scan *ret, struct err *err);
+[[nodiscard]] int pci_scan(int sys_fd, enum pci_scope scope, struct pci_scan *ret, struct err *err);
 /* The same in a fraction of the time, if the kernel has sent no uevent since the earlier scan began: its virtual functions
  * that had a link are not read again. Physical functions and their links are. */
-int pci_scan_again(int sys_fd, enum pci_scope scope, const struct pci_scan *earlier,
+[[nodiscard]] int pci_scan_again(int sys_fd, enum pci_scope scope, const struct pci_scan *earlier,
 	struct pci_scan *ret, struct err *err);
 void pci_scan_fini(struct pci_scan *scan);
 /* NULL: there was none of this address. */
 const struct pci_vf *pci_scan_find(const struct pci_scan *scan, const char *addr);
 /* One, as it is now. ERR_NOT_FOUND: it is no more, or no virtual function. */
-int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
+[[nodiscard]] int pci_vf_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
 /* PCI_NAMES leaves out what only attributes need: IDs, place, and the port's speed, for which a driver may ask its firmware. */
 enum pci_detail { PCI_ALL, PCI_NAMES };
 /* The same without reading the other functions of the adapter, as long as its index and the name of its physical function's link are
  * still these. */
-int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, enum pci_detail detail, struct pci_vf *ret,
+[[nodiscard]] int pci_vf_read_again(int sys_fd, const char *addr, unsigned id, const char *pf_name, enum pci_detail detail, struct pci_vf *ret,
 	struct err *err);
 /* The same for a physical function. */
-int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
+[[nodiscard]] int pci_physical_read(int sys_fd, const char *addr, struct pci_vf *ret, struct err *err);
 bool pci_is_physical(const struct pci_vf *vf);
 /* Whether it is one that a pool can offer as a physical function. */
 bool pci_is_port(const struct pci_vf *vf);

@@ -20,7 +20,7 @@ static bool count_virtfn(void *ctx, int dir UNUSED, const char *name)
 
 /* The functions are counted, because a read of sriov_numvfs waits for a write, which may take a minute (sriov_numvfs_show(),
  * drivers/pci/iov.c). */
-static int read_pf_numbers(int device, struct pci_pf *pf, struct err *err)
+[[nodiscard]] static int read_pf_numbers(int device, struct pci_pf *pf, struct err *err)
 {
 	int64_t total;
 
@@ -38,7 +38,7 @@ static uint64_t read_binding(int device)
 	return fstatat(device, "driver", &st, AT_SYMLINK_NOFOLLOW) == 0 ? st.st_ino : 0;
 }
 
-static int read_pf_at(int devices, const char *addr, struct pci_pf *ret, struct err *err)
+[[nodiscard]] static int read_pf_at(int devices, const char *addr, struct pci_pf *ret, struct err *err)
 {
 	struct err none;
 	cleanup_close int device = pci_addr_ok(addr) ? sysfs_open_dir(devices, addr, &none) : -1;

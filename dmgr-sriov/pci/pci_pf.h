@@ -15,6 +15,6 @@ struct pci_pf {
 	uint64_t binding; /* differs each time that a driver is bound; 0: none is */
 };
 
-int pci_pf_read(int sys_fd, const char *addr, struct pci_pf *ret, struct err *err);
+[[nodiscard]] int pci_pf_read(int sys_fd, const char *addr, struct pci_pf *ret, struct err *err);
 /* The physical function whose link this is. ERR_NOT_FOUND. */
-int pci_pf_by_name(int sys_fd, const char *if_name, struct pci_pf *ret, struct err *err);
+[[nodiscard]] int pci_pf_by_name(int sys_fd, const char *if_name, struct pci_pf *ret, struct err *err);

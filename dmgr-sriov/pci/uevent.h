@@ -15,7 +15,7 @@ struct uevent {
 };
 
 /* Opens a non-blocking socket. */
-int uevent_open(struct err *err);
+[[nodiscard]] int uevent_open(struct err *err);
 /* Parses one message: "add@/devices/...", a NUL, then KEY=value, each with a NUL. Returns false if
  * it is not an event of the kernel. text must end with an additional NUL, which len does not count. */
 bool uevent_parse(const char *text, size_t len, struct uevent *ret);

@@ -41,7 +41,7 @@ struct port_wish port_wish_of(const struct device_alloc *a)
 }
 
 /* Adapters ignore both, and report no error. */
-static int check_vlan(const struct port_wish *w, struct err *err)
+[[nodiscard]] static int check_vlan(const struct port_wish *w, struct err *err)
 {
 	if (w->vlan.id == 0 && w->vlan.qos != 0)
 		return err_set(err, ERR_INVALID, "vf.qos: only frames in a VLAN have a priority, and vlan is not set");
@@ -78,7 +78,7 @@ static uint32_t usual(const struct pci_vf *vf, const struct vf_port *now, enum v
 	return which == VF_SPOOF_CHECK && (now->numbers[which] || (now->has_mac && !begins_off));
 }
 
-static int write_vlan(struct nl *host, const struct pci_vf *vf, const struct vf_vlan *vlan, struct err *err)
+[[nodiscard]] static int write_vlan(struct nl *host, const struct pci_vf *vf, const struct vf_vlan *vlan, struct err *err)
 {
 	return port_write(host, vf, PORT_VLAN, &(const struct vf_port){.vlan = *vlan}, err);
 }
@@ -113,7 +113,7 @@ static void record_vlan(const struct device_alloc *a, const struct pci_vf *vf,
 	state->port_vlan = port_vlan_of(&before);
 }
 
-static int record_numbers(const struct port_wish *w, const struct pci_vf *vf,
+[[nodiscard]] static int record_numbers(const struct port_wish *w, const struct pci_vf *vf,
 	const struct vf_port *now, const struct link_info *link, struct vf_state *state,
 	struct err *err)
 {
@@ -202,7 +202,7 @@ static bool is_rate(enum vf_number which)
 
 /* Sets one number, if it differs, and has it in *now. The other rate is set with a rate: the kernel does so,
  * and refuses a minimum above the maximum. */
-static int set_number(struct nl *host, const struct pci_vf *vf, enum vf_number which,
+[[nodiscard]] static int set_number(struct nl *host, const struct pci_vf *vf, enum vf_number which,
 	const struct rec_int wanted[static VF_NUMBER_MAX], struct vf_port *now, struct err *err)
 {
 	struct vf_port next = *now;
@@ -220,7 +220,7 @@ static int set_number(struct nl *host, const struct pci_vf *vf, enum vf_number w
 }
 
 /* Some adapters accept what they do not do, and say so only when they are asked. */
-static int check_result(
+[[nodiscard]] static int check_result(
 	struct nl *host, const struct pci_vf *vf, const struct port_wish *w, struct err *err)
 {
 	struct vf_port now;
@@ -376,7 +376,7 @@ static void choose_numbers(const struct device_alloc *a, const struct pci_vf *vf
 /* Gives the port these numbers and reads it back, with the VLAN that was written before, if one was. A limit that an adapter
  * does not take back is reported, and the restore goes on: some refuse every rate while their wire has no link. For those in
  * `must`, 1 << VF_*, a refusal is a failure. */
-static int restore_numbers(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
+[[nodiscard]] static int restore_numbers(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct vf_vlan *vlan, const struct rec_int before[static VF_NUMBER_MAX], unsigned must,
 	struct vf_port *now, struct err *err)
 {

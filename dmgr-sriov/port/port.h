@@ -38,23 +38,23 @@ bool port_is_claimed(const struct device_alloc *a);
  * plugin attaches all that the port has. Saves its MAC address if the claim or its pod can change it. link is
  * the function's link; its name is "" if there is none on the host. ERR_INVALID: the adapter does not
  * have a setting that the claim asks for. */
-int port_record(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
+[[nodiscard]] int port_record(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct link_info *link, struct vf_state *state, struct err *err);
 /* Sets what the claim asks for, and checks that the adapter has it then. After a failure some of it may be
  * set. */
-int port_set(
+[[nodiscard]] int port_set(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
 /* Returns 1 unless the port shows other settings than the claim asks for. */
-int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
+[[nodiscard]] int port_is_as_claimed(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
 /* Restores what the claim has changed, except what another program has changed since; of a device that a CNI plugin
  * attached everything. What state does not have is unknown; the port is then in no VLAN. Fails unless the port can be read
  * afterwards and is out of the claim's VLAN, trust and spoof check. */
-int port_restore(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
+[[nodiscard]] int port_restore(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
 	const struct vf_state *state, struct err *err);
 /* Gives the port the settings that most adapters begin with, for a leftover of an unknown claim: no VLAN,
  * no trust, no limits. */
-int port_leave(
+[[nodiscard]] int port_leave(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, struct err *err);
 /* Switches the spoof check on or off, if the port shows one that differs. */
-int port_restore_spoof_check(
+[[nodiscard]] int port_restore_spoof_check(
 	struct nl *host, const struct device_alloc *a, const struct pci_vf *vf, bool is_on, struct err *err);

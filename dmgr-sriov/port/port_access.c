@@ -20,7 +20,7 @@ const char *const port_parameters[PORT_SETTINGS] = {
 	[PORT_GUIDS] = "vf.guid",
 };
 
-static int pf_is_away(const struct pci_vf *vf, struct err *err)
+[[nodiscard]] static int pf_is_away(const struct pci_vf *vf, struct err *err)
 {
 	return err_set(err, ERR_BUSY,
 		"port of virtual function %u: the link of its physical function is not on the host",
@@ -45,7 +45,7 @@ bool port_is_not_shown(const struct err *err)
 	return err->kind == ERR_NOT_FOUND && err->sys == 0;
 }
 
-static int write_once(struct nl *host, const struct pci_vf *vf, int setting,
+[[nodiscard]] static int write_once(struct nl *host, const struct pci_vf *vf, int setting,
 	const struct vf_port *wanted, struct err *err)
 {
 	if (setting == PORT_VLAN)

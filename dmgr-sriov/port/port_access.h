@@ -15,11 +15,12 @@ enum { PORT_VLAN = VF_NUMBER_MAX, PORT_MAC, PORT_GUIDS, PORT_SETTINGS };
 extern const char *const port_parameters[PORT_SETTINGS];
 
 /* Returns 1 if the port is beyond those that the kernel lists; err has the details. */
-int port_read(struct nl *host, const struct pci_vf *vf, struct vf_port *ret, struct err *err);
+[[nodiscard]] int port_read(
+	struct nl *host, const struct pci_vf *vf, struct vf_port *ret, struct err *err);
 /* Whether port_read() has failed because the driver has no port for the function. Nothing can have changed it then. */
 bool port_is_not_shown(const struct err *err);
 
 /* Sets one setting to its value in `wanted`; with one rate also the other. The error begins with the parameter. ERR_INVALID:
  * the adapter refuses it for good. */
-int port_write(struct nl *host, const struct pci_vf *vf, int setting,
+[[nodiscard]] int port_write(struct nl *host, const struct pci_vf *vf, int setting,
 	const struct vf_port *wanted, struct err *err);

@@ -20,7 +20,7 @@ struct counted_port {
 };
 
 /* Returns 1 if the device is no prepared virtual function. */
-static int find_function(
+[[nodiscard]] static int find_function(
 	const struct sriov *s, const char *name, struct pci_vf *ret, struct err *err)
 {
 	struct vf_state state = {};
@@ -33,7 +33,7 @@ static int find_function(
 	return rc;
 }
 
-static int read_port(
+[[nodiscard]] static int read_port(
 	struct sriov *s, const struct pci_vf *vf, struct counted_port *port, struct err *err)
 {
 	if (!*vf->pf_name)

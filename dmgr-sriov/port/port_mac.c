@@ -40,7 +40,7 @@ const char *port_mac_wanted(const struct device_alloc *a, const struct vf_state 
 	return state->link ? state->link->mac : NULL;
 }
 
-static int write_port(
+[[nodiscard]] static int write_port(
 	struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
 {
 	struct vf_port wanted = {};
@@ -50,7 +50,8 @@ static int write_port(
 }
 
 /* While it is down: many drivers refuse it otherwise. */
-static int write_link(struct nl *host, struct link_info *link, const char *mac, struct err *err)
+[[nodiscard]] static int write_link(
+	struct nl *host, struct link_info *link, const char *mac, struct err *err)
 {
 	if (link_ensure_down(host, link, err) < 0)
 		return -1;
@@ -69,7 +70,8 @@ static void make_other(const char *mac, char out[static VF_MAC_SIZE])
 
 /* ice ignores a request for the address that its port shows, and so sets no lock (__ice_set_vf_mac()). The port gets another
  * address first. All zeros would not do: the function reports its own again as soon as it is reset. */
-static int lock_port(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
+[[nodiscard]] static int lock_port(
+	struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
 {
 	struct vf_port now = {};
 	char other[VF_MAC_SIZE];
@@ -110,7 +112,7 @@ int port_mac_try(struct nl *host, const struct device_alloc *a, struct link_info
 	return 0;
 }
 
-static int write_link_despite_lock(struct nl *host, const struct pci_vf *vf,
+[[nodiscard]] static int write_link_despite_lock(struct nl *host, const struct pci_vf *vf,
 	struct link_info *link, const char *mac, struct err *err)
 {
 	if (write_link(host, link, mac, err) == 0)
@@ -123,7 +125,7 @@ static int write_link_despite_lock(struct nl *host, const struct pci_vf *vf,
 	return 0;
 }
 
-static int check_port_has(
+[[nodiscard]] static int check_port_has(
 	struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err)
 {
 	struct vf_port now;
@@ -177,8 +179,9 @@ int port_mac_unlock(
 
 /* An address that the kernel refuses is reported with the link's other differences. The kernel does not pass the address that
  * a link has to its driver, and so not to the port. */
-static int restore_link(struct nl *host, const struct pci_vf *vf, struct link_info *link,
-	const char *mac, bool tells_port, struct vf_port *now, struct err *err)
+[[nodiscard]] static int restore_link(struct nl *host, const struct pci_vf *vf,
+	struct link_info *link, const char *mac, bool tells_port, struct vf_port *now,
+	struct err *err)
 {
 	char other[VF_MAC_SIZE];
 

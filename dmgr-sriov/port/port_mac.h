@@ -18,20 +18,23 @@ const char *port_mac_wanted(const struct device_alloc *a, const struct vf_state 
 /* For a function that the claim has not changed yet: sets state->mac_untried if the claim will write the port's address. */
 void port_mac_plan(const struct device_alloc *a, struct vf_state *state);
 /* Finds out whether the port is locked, and saves that in state. Changes only the link's address. */
-int port_mac_try(struct nl *host, const struct device_alloc *a, struct link_info *link,
-	struct vf_state *state, struct err *err);
+[[nodiscard]] int port_mac_try(struct nl *host, const struct device_alloc *a,
+	struct link_info *link, struct vf_state *state, struct err *err);
 /* Gives both the wanted address. is_setup: the port may not have been written yet. */
-int port_mac_set(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
-	struct link_info *link, const struct vf_state *state, bool is_setup, struct err *err);
+[[nodiscard]] int port_mac_set(struct nl *host, const struct device_alloc *a,
+	const struct pci_vf *vf, struct link_info *link, const struct vf_state *state,
+	bool is_setup, struct err *err);
 /* Gives the port alone this address, while a pod has the function. */
-int port_mac_lock(struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err);
+[[nodiscard]] int port_mac_lock(
+	struct nl *host, const struct pci_vf *vf, const char *mac, struct err *err);
 /* Before the kernel's driver gets the function back, which would start with the port's address. */
-int port_mac_unlock(struct nl *host, const struct pci_vf *vf, const struct vf_state *state,
-	struct err *err);
+[[nodiscard]] int port_mac_unlock(struct nl *host, const struct pci_vf *vf,
+	const struct vf_state *state, struct err *err);
 /* Restores both, whatever a pod or a CNI plugin has set. */
-int port_mac_restore(struct nl *host, const struct device_alloc *a, const struct pci_vf *vf,
-	struct link_info *link, const struct vf_state *state, struct err *err);
+[[nodiscard]] int port_mac_restore(struct nl *host, const struct device_alloc *a,
+	const struct pci_vf *vf, struct link_info *link, const struct vf_state *state,
+	struct err *err);
 
 /* Gives the port this address, which it had before a pod had its physical function. own: that of its link, or "". */
-int port_mac_return(struct nl *host, const struct pci_vf *vf, const char *mac, const char *own,
-	struct err *err);
+[[nodiscard]] int port_mac_return(struct nl *host, const struct pci_vf *vf, const char *mac,
+	const char *own, struct err *err);

@@ -154,7 +154,7 @@ static bool take_reading(struct port_watch *w, const struct vf_port_list *ports)
 }
 
 /* asking: the address of a function that is being verified already, or "". */
-static int read_ports(struct sriov *s, const char *pf_addr, const char *pf_name,
+[[nodiscard]] static int read_ports(struct sriov *s, const char *pf_addr, const char *pf_name,
 	const char *asking, struct err *err)
 {
 	struct vf_port_list ports;
@@ -187,7 +187,8 @@ void port_watch_see_pf(struct sriov *s, const struct seen_pf *pf)
 }
 
 /* Returns 1 if the physical function's link is not on the host. */
-static int read_port_anew(struct sriov *s, const struct port_watch *w, struct err *err)
+[[nodiscard]] static int read_port_anew(
+	struct sriov *s, const struct port_watch *w, struct err *err)
 {
 	char name[IFNAMSIZ];
 

@@ -17,8 +17,8 @@ void port_watch_see_pf(struct sriov *s, const struct seen_pf *pf);
 
 /* Compares the port of a watched function. link_mac is that of its link in the pod; NULL: it has no link. *ret is zeroed.
  * Returns 1 if the claim has set nothing or the port cannot be seen. ERR_BUSY: its adapter is being reset. */
-int port_watch_compare(struct sriov *s, const char *addr, const char *link_mac, bool reads_anew,
-	struct port_state *ret, struct err *err);
+[[nodiscard]] int port_watch_compare(struct sriov *s, const char *addr, const char *link_mac,
+	bool reads_anew, struct port_state *ret, struct err *err);
 /* As port_watch_compare(), and then sets what differs. Fails unless the port is as claimed afterwards. */
-int port_watch_mend(struct sriov *s, const struct manager_device *d, const struct pci_vf *vf,
-	const char *link_mac, struct port_state *ret, struct err *err);
+[[nodiscard]] int port_watch_mend(struct sriov *s, const struct manager_device *d,
+	const struct pci_vf *vf, const char *link_mac, struct port_state *ret, struct err *err);

@@ -115,14 +115,14 @@ bool provisioner_woken(struct provisioner *p)
 	return read_answer(p, 0);
 }
 
-static int no_child(struct err *err)
+[[nodiscard]] static int no_child(struct err *err)
 {
 	return err_set(err, ERR_UNAVAILABLE,
 		"the process that creates virtual functions has ended: restart dmgr-sriov");
 }
 
 /* The same text each time: a note that changes would be news each time. */
-static int still_at_it(const struct provisioner *p, struct err *err)
+[[nodiscard]] static int still_at_it(const struct provisioner *p, struct err *err)
 {
 	return err_set(err, ERR_BUSY,
 		"the driver of %s is still creating %u virtual function%s",
@@ -130,7 +130,7 @@ static int still_at_it(const struct provisioner *p, struct err *err)
 }
 
 /* What the last answer means. */
-static int outcome(const struct provisioner *p, struct err *err)
+[[nodiscard]] static int outcome(const struct provisioner *p, struct err *err)
 {
 	const struct provision_request *r = &p->last;
 
@@ -164,7 +164,7 @@ static void send_request(struct provisioner *p, const char *addr, unsigned count
 }
 
 /* Sends the request, unless an answer for this function is waiting or the child is busy. */
-static int ask(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms, struct err *err)
+[[nodiscard]] static int ask(struct provisioner *p, const char *addr, unsigned count, unsigned wait_ms, struct err *err)
 {
 	if (!has_news(p, addr))
 		send_request(p, addr, count, wait_ms);

@@ -52,4 +52,4 @@ int provision(struct provisioner *p, int sys_fd, const struct provision_iface *i
 	unsigned wait_ms, bool keep_child, struct lacks *notes);
 
 /* Sends a request to bind. Returns the socket on which it is answered, or -1. */
-int provisioner_ask(struct provisioner *p, const struct provision_request *request, struct err *err);
+[[nodiscard]] int provisioner_ask(struct provisioner *p, const struct provision_request *request, struct err *err);

@@ -74,7 +74,7 @@ void rebind_forget(struct rebinds *all, const char *addr)
 }
 
 /* Returns 1 if it must wait for others. */
-static int start(struct rebinds *all, struct provisioner *p, const char *addr,
+[[nodiscard]] static int start(struct rebinds *all, struct provisioner *p, const char *addr,
 	const char *driver, struct err *err)
 {
 	struct rebind r = {};

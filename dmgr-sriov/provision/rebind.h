@@ -18,8 +18,8 @@ void rebinds_fini(struct rebinds *all);
 /* Binds the function to this driver. With "" it is unbound and probed anew, which creates a new link on the host, whatever
  * namespace the old one was in. Returns 1 if that is not complete after wait_ms: call it again. A probe may do nothing and
  * succeed, so look at the function afterwards. */
-int rebind(struct rebinds *all, struct provisioner *p, const char *addr, const char *driver,
-	unsigned wait_ms, struct err *err);
+[[nodiscard]] int rebind(struct rebinds *all, struct provisioner *p, const char *addr,
+	const char *driver, unsigned wait_ms, struct err *err);
 /* Whether the function's driver is being changed. */
 bool rebind_is_running(struct rebinds *all, const char *addr);
 /* Whether any function is getting a driver, also a new one. */

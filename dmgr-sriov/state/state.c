@@ -35,7 +35,7 @@ static RECORD(rec_rdma_state, struct rdma_state, "RDMA device", NULL,
 	REC_INT(struct rdma_state, index, "Index", REC_OPTIONAL, 0, UINT32_MAX, "set before it first moves"),
 	REC_INT(struct rdma_state, gid_index, "GIDIndex", REC_OPTIONAL, 0, INT32_MAX, "of the pod's address"));
 
-static int check_addr(const char *text, struct err *err)
+[[nodiscard]] static int check_addr(const char *text, struct err *err)
 {
 	if (!pci_addr_ok(text))
 		return err_set(err, ERR_INVALID, "'%s' is not a PCI address", text);

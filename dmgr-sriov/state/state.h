@@ -63,7 +63,7 @@ struct vf_state {
 extern const struct rec_desc rec_vf_state;
 
 /* Checks that the state belongs to the device of this name. */
-int vf_state_check(const void *state, const char *device, struct err *err);
+[[nodiscard]] int vf_state_check(const void *state, const char *device, struct err *err);
 
 /* Whether it is that of a physical function. */
 bool vf_state_is_physical(const struct vf_state *state);

@@ -83,7 +83,7 @@ static struct sockaddr_ll socket_address(const struct asking *k, enum ask_socket
 		.sll_halen = ETH_ALEN};
 }
 
-static int bind_sockets(struct asking *k, struct err *err)
+[[nodiscard]] static int bind_sockets(struct asking *k, struct err *err)
 {
 	if (!k->link.far_lower ||
 		(!str_equal(k->link.kind, "macvlan") && !str_equal(k->link.kind, "ipvlan")))
@@ -151,7 +151,8 @@ static bool is_sent_by_parent(
 }
 
 /* A frame that the pod's own filter drops is as good as unanswered. */
-static int send_packet(struct asking *k, const struct probe_packet *packet, struct err *err)
+[[nodiscard]] static int send_packet(
+	struct asking *k, const struct probe_packet *packet, struct err *err)
 {
 	struct sockaddr_ll parent = {}, to;
 	const enum ask_socket which =
@@ -235,7 +236,7 @@ static void listen_until(struct asking *k, uint64_t end_ms, struct nl *nl)
 
 /* --- the job ------------------------------------------------------------------------------ */
 
-static int ask_by_sockets(struct asking *k, struct nl *nl, struct err *err)
+[[nodiscard]] static int ask_by_sockets(struct asking *k, struct nl *nl, struct err *err)
 {
 	uint64_t sent_ms;
 
@@ -250,7 +251,7 @@ static int ask_by_sockets(struct asking *k, struct nl *nl, struct err *err)
 	return 0;
 }
 
-static int ask(const void *ctx, void *result, struct err *err)
+[[nodiscard]] static int ask(const void *ctx, void *result, struct err *err)
 {
 	struct asking *k = asking_of(ctx);
 	const struct netns_ask *r = k->request;

@@ -8,7 +8,8 @@
 #define READ_PAUSE_MS 20
 
 /* An ARP request for the link's own address is an announcement. */
-static int announce(const struct kernel_asking *k, const struct ip_prefix *own, struct err *err)
+[[nodiscard]] static int announce(
+	const struct kernel_asking *k, const struct ip_prefix *own, struct err *err)
 {
 	k->found->n_sent.v++;
 	return nl_neighbor_solicit(k->nl, k->ifindex, own, err) < 0
@@ -16,7 +17,7 @@ static int announce(const struct kernel_asking *k, const struct ip_prefix *own, 
 		       : nl_neighbor_forget_unresolved(k->nl, k->ifindex, own, err);
 }
 
-static int send_packet(
+[[nodiscard]] static int send_packet(
 	const struct kernel_asking *k, const struct probe_packet *packet, struct err *err)
 {
 	const struct ip_prefix address = ip_prefix_from(packet->address);
@@ -43,7 +44,7 @@ static int send_packet(
 	return 0;
 }
 
-static int read_answers(const struct kernel_asking *k, struct err *err)
+[[nodiscard]] static int read_answers(const struct kernel_asking *k, struct err *err)
 {
 	LIST_FOR_EACH (const struct probe_packet, packet, &k->request->packets) {
 		const struct ip_prefix address = ip_prefix_from(packet->address);

@@ -26,4 +26,4 @@ struct kernel_asking {
 	struct netns_answers *found;
 };
 
-int ask_kernel(const struct kernel_asking *k, struct err *err);
+[[nodiscard]] int ask_kernel(const struct kernel_asking *k, struct err *err);

@@ -19,7 +19,7 @@ static struct rec_bool known(bool value)
 	return (struct rec_bool){value, true};
 }
 
-static int read_link(struct looking *l, struct err *err)
+[[nodiscard]] static int read_link(struct looking *l, struct err *err)
 {
 	const struct netns_look *r = l->request;
 	struct look_findings *to = l->found;
@@ -44,7 +44,7 @@ static int read_link(struct looking *l, struct err *err)
 	return 0;
 }
 
-static int read_next_hops(struct looking *l, struct err *err)
+[[nodiscard]] static int read_next_hops(struct looking *l, struct err *err)
 {
 	const uint64_t since_ms = (uint64_t)l->request->since_ms.v;
 

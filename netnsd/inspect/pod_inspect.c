@@ -23,7 +23,7 @@ struct review {
 
 /* If its transaction fails, answer_table_set() tries again without the expressions that some kernels lack. So a
  * difference counts as such a failure, and the pod may have either table. The differences from the first one are reported. */
-static int review_transaction(void *ctx, struct buf *messages, struct err *err)
+[[nodiscard]] static int review_transaction(void *ctx, struct buf *messages, struct err *err)
 {
 	struct review *review = ctx;
 	cleanup_ruleset struct ruleset wanted = {.messages = *messages};
@@ -221,7 +221,7 @@ static bool has_packets(const struct netns_inspect *r)
 
 /* --- all ---------------------------------------------------------------------------------- */
 
-static int inspect_nftables(
+[[nodiscard]] static int inspect_nftables(
 	const struct netns_inspect *r, struct netns_findings *to, struct err *err)
 {
 	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, err);

@@ -16,7 +16,7 @@
 #define CLIENT_PORT 68
 
 /* ip: the offset of the IP header (RFC 791, 3.1). */
-static int set_filter(int fd, uint32_t ip, struct err *err)
+[[nodiscard]] static int set_filter(int fd, uint32_t ip, struct err *err)
 {
 	struct sock_filter instructions[] = {
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),

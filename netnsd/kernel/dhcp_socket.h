@@ -14,4 +14,4 @@
 #include "common/wire/api_netns.h"
 
 /* In the namespace of this process; bound to the interface. Returns the descriptor, or -1. */
-int dhcp_socket_open(const struct netns_socket *wanted, struct err *err);
+[[nodiscard]] int dhcp_socket_open(const struct netns_socket *wanted, struct err *err);

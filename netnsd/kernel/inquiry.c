@@ -47,7 +47,7 @@ static const struct api_method_info *method_of(const struct rpc_call *call)
 /* --- the child ---------------------------------------------------------------------------- */
 
 /* kept has the bit 1 << CAP_* of each. */
-static int keep_capabilities(uint32_t kept, struct err *err)
+[[nodiscard]] static int keep_capabilities(uint32_t kept, struct err *err)
 {
 	struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
 	const struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {
@@ -63,7 +63,8 @@ int inquiry_drop_privileges(struct err *err)
 	return keep_capabilities(0, err);
 }
 
-static int close_inherited(int answer_fd, const struct inquiry_order *order, struct err *err)
+[[nodiscard]] static int close_inherited(
+	int answer_fd, const struct inquiry_order *order, struct err *err)
 {
 	for (int first = STDERR_FILENO + 1;;) {
 		int kept = answer_fd >= first ? answer_fd : INT_MAX;
@@ -81,7 +82,8 @@ static int close_inherited(int answer_fd, const struct inquiry_order *order, str
 	}
 }
 
-static int confine(int answer_fd, const struct inquiry_order *order, struct err *err)
+[[nodiscard]] static int confine(
+	int answer_fd, const struct inquiry_order *order, struct err *err)
 {
 	if (close_inherited(answer_fd, order, err) < 0)
 		return -1;
@@ -164,7 +166,8 @@ void inquiry_reap(void)
 
 /* --- its answer --------------------------------------------------------------------------- */
 
-static int read_answer(int fd, const struct rec_desc *desc, void *result, struct err *err)
+[[nodiscard]] static int read_answer(
+	int fd, const struct rec_desc *desc, void *result, struct err *err)
 {
 	cleanup_free char *answer = xcalloc(1, MAX_ANSWER + 1);
 	const ssize_t n = recv(fd, answer, MAX_ANSWER, MSG_DONTWAIT);

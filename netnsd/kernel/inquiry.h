@@ -36,6 +36,6 @@ void inquiry_start(struct inquiries *all, struct rpc_call *call, unsigned max_ru
 /* For a change: blocks until the call is answered, so that changes are made in the order of their calls. */
 void inquiry_run(struct rpc_call *call, const struct inquiry_order *order);
 /* For a job that no longer needs CAP_NET_ADMIN. */
-int inquiry_drop_privileges(struct err *err);
+[[nodiscard]] int inquiry_drop_privileges(struct err *err);
 /* Reaps children that have exited. No function above waits for that, because an exit takes the kernel as long as the work. */
 void inquiry_reap(void);

@@ -15,9 +15,9 @@
 
 /* Returns such a socket, bound, with CLOEXEC set, or -1. own_netns is our own namespace; if the kernel does not let
  * us return to it, the process exits. */
-int inside_open_socket(int netns_fd, int own_netns, const struct netns_socket *wanted, struct err *err);
+[[nodiscard]] int inside_open_socket(int netns_fd, int own_netns, const struct netns_socket *wanted, struct err *err);
 /* Returns a descriptor of a new, empty namespace, or -1. */
-int inside_create(int own_netns, struct err *err);
+[[nodiscard]] int inside_create(int own_netns, struct err *err);
 
 /* Opens a file in this process's own directory net of procfs, as the namespace has it. Returns -1 if there is none. */
 int inside_open_file(int netns_fd, int own_netns, int dir_fd, const char *name);

@@ -7,7 +7,7 @@
 #include "netnsd/kernel/ruleset.h"
 
 /* fd is a socket of NETLINK_NETFILTER. *ret is zeroed. A kernel without nftables has an empty ruleset. */
-int query_ruleset(int fd, struct ruleset *ret, struct err *err);
+[[nodiscard]] int query_ruleset(int fd, struct ruleset *ret, struct err *err);
 /* Its context points to such a socket. */
 set_lookup_fn query_set;
 /* Adds the names of a table's sets. false: they cannot be read. */

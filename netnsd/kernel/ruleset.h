@@ -63,7 +63,7 @@ struct ruleset {
 };
 
 /* Fills the lists from r->messages. Messages of other types are ignored. ERR_BUSY: there are too many objects. */
-int ruleset_index(struct ruleset *r, struct err *err);
+[[nodiscard]] int ruleset_index(struct ruleset *r, struct err *err);
 void ruleset_fini(struct ruleset *r);
 #define cleanup_ruleset __attribute__((cleanup(ruleset_fini)))
 

@@ -47,7 +47,7 @@ static bool has_only_ipv4(const struct sysctl_job *job, const char *if_name)
 	return has_folder(job, ipv4) && !has_folder(job, ipv6);
 }
 
-static int open_setting(const struct sysctl_job *job, const char *if_name,
+[[nodiscard]] static int open_setting(const struct sysctl_job *job, const char *if_name,
 	const struct sysctl_setting *s, int flags, struct err *err)
 {
 	struct open_how how = {
@@ -102,7 +102,7 @@ static bool equal_trimmed(const char *a, const char *b)
 /* A kernel's value that does not fit is longer than any value of a request, so it still compares as different. */
 #define VALUE_SIZE (REC_MAX_TEXT + 1)
 
-static int read_setting(const struct sysctl_job *job, const char *if_name,
+[[nodiscard]] static int read_setting(const struct sysctl_job *job, const char *if_name,
 	const struct sysctl_setting *s, char out[static VALUE_SIZE], struct err *err)
 {
 	cleanup_close int fd = open_setting(job, if_name, s, O_RDONLY, err);
@@ -115,7 +115,7 @@ static int read_setting(const struct sysctl_job *job, const char *if_name,
 }
 
 /* Only the node's first namespace has neigh/default. The loopback interface got its values from there. */
-static int write_setting(const struct sysctl_job *job, const char *if_name,
+[[nodiscard]] static int write_setting(const struct sysctl_job *job, const char *if_name,
 	const struct sysctl_setting *s, struct err *err)
 {
 	const char *model = s->family.v >= SYSCTL_NEIGH_IPV4 ? "lo" : "default";
@@ -137,7 +137,7 @@ static int write_setting(const struct sysctl_job *job, const char *if_name,
 }
 
 /* A setting without if_present comes from a claim or network, so its error gets the cure for a user's mistake. */
-static int refuse_setting(
+[[nodiscard]] static int refuse_setting(
 	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
 {
 	(void)err_wrap(err, "net.%s.%s.%s = \"%s\"", folders[s->family.v].name,
@@ -150,7 +150,7 @@ static int refuse_setting(
 }
 
 /* An interface routes 127.0.0.0/8 if its own value or that of "all" is 1. So the value moves from "all" to eth0. */
-static int confine_localnet(
+[[nodiscard]] static int confine_localnet(
 	const struct sysctl_job *job, const struct sysctl_setting *off, struct err *err)
 {
 	struct sysctl_setting kept = *off;
@@ -166,7 +166,7 @@ static int confine_localnet(
 	return write_setting(job, "all", off, err);
 }
 
-static int apply_setting(
+[[nodiscard]] static int apply_setting(
 	const struct sysctl_job *job, const struct sysctl_setting *s, struct err *err)
 {
 	if (s->family.v == SYSCTL_IPV4 && str_equal(s->leaf, SYSCTL_LOCALNET) &&

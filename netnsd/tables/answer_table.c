@@ -197,7 +197,7 @@ static bool is_claimed(const void *ctx UNUSED, const struct link_info *link)
 	return link->numbers[LINK_GROUP] == LINK_GROUP_CLAIMED;
 }
 
-static int find_links(const struct answer_rules *r, struct err *err)
+[[nodiscard]] static int find_links(const struct answer_rules *r, struct err *err)
 {
 	cleanup_link_list struct link_list links = {};
 	cleanup_nl struct nl nl = {};
@@ -235,7 +235,8 @@ static void drop_lone_address(struct answer_rules *r)
 }
 
 /* Tries to keep the sets of the present table, and to do without CONFIG_NFT_SOCKET, before it gives up either. */
-static int commit_table(struct answer_rules *r, const struct strmap *links, struct err *err)
+[[nodiscard]] static int commit_table(
+	struct answer_rules *r, const struct strmap *links, struct err *err)
 {
 	int exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
 

@@ -27,7 +27,8 @@ struct eth0 {
 
 /* The cluster's network gives eth0 one address of each family, and the pod may add others. The kernel lists the oldest
  * address first in IPv4, and last in IPv6. Without Kubernetes, a claimed link can have the name. */
-static int read_eth0(const struct udp_answers *wanted, struct eth0 *ret, struct err *err)
+[[nodiscard]] static int read_eth0(
+	const struct udp_answers *wanted, struct eth0 *ret, struct err *err)
 {
 	cleanup_address_list struct address_list present = {};
 	cleanup_link_info struct link_info link = {};

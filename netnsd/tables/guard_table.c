@@ -79,7 +79,7 @@ static void add_address(struct own *own, const struct ip_prefix *ip, bool autoco
 }
 
 /* A link that is down has no link-local address yet. It usually gets that of RFC 4291, appendix A. */
-static int add_link(
+[[nodiscard]] static int add_link(
 	struct own *own, const struct link_info *link, bool autoconf, struct err *err)
 {
 	uint8_t mac[LINK_MAC_SIZE / 3];
@@ -122,8 +122,9 @@ static bool is_generated(const struct link_info *link, const struct address_list
 }
 
 /* The request names the addresses that netclaim has given. The link may also have some that the pod has added. */
-static int read_own(struct nl *nl, const struct netns_guard *r, const struct link_info *link,
-	const struct link_list *links, struct own *ret, struct err *err)
+[[nodiscard]] static int read_own(struct nl *nl, const struct netns_guard *r,
+	const struct link_info *link, const struct link_list *links, struct own *ret,
+	struct err *err)
 {
 	cleanup_address_list struct address_list present = {};
 	struct ip_prefix ip;
@@ -495,7 +496,8 @@ static bool is_link_or_member(const void *ctx, const struct link_info *link)
 	return link->ifindex == own->ifindex || link->master == (uint32_t)own->ifindex;
 }
 
-static int add_chains(struct guard *g, const struct netns_guard *r, struct err *err)
+[[nodiscard]] static int add_chains(
+	struct guard *g, const struct netns_guard *r, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 	cleanup_link_list struct link_list links = {};

@@ -60,7 +60,7 @@ static void message_end(struct nft *nft, const struct nlmsghdr *message)
 	nft->batch.len += message->nlmsg_len;
 }
 
-static int refuse(int sys, struct err *err)
+[[nodiscard]] static int refuse(int sys, struct err *err)
 {
 	(void)err_errno(err, sys, "nftables");
 	err->kind = ERR_INTERNAL;
@@ -137,7 +137,7 @@ static void read_counter(struct nft *nft, enum drop_cause cause)
 	nftnl_obj_free(counter);
 }
 
-static int lacks_nftables(int sys, struct err *err)
+[[nodiscard]] static int lacks_nftables(int sys, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
 		"the node's kernel has no nftables (%s): run 'modprobe nf_tables'",

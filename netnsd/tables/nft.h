@@ -62,17 +62,18 @@ struct nft_spans {
 
 /* link is NULL for the table of the whole pod. Reads the counters of the table into ret->drops.
  * Returns 1 if there is such a table. */
-int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
+[[nodiscard]] int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* After nft_open(). Also true if the kernel does not tell. */
 bool nft_has_chain(struct nft *nft, const char *name);
 /* As nft_open(); the transaction then begins by deleting that table. */
-int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err);
+[[nodiscard]] int nft_begin(
+	struct nft *ret, uint16_t family, const char *link, struct err *err);
 /* The same after nft_open(). With keeps_sets only the rules of the existing table are deleted: flow sets that are added
  * again keep their keys. That transaction fails if the pod has changed the table's chains or sets. */
 void nft_begin_opened(struct nft *nft, bool exists, bool keeps_sets);
 /* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
  * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
-int nft_commit(struct nft *nft, const char *needs, struct err *err);
+[[nodiscard]] int nft_commit(struct nft *nft, const char *needs, struct err *err);
 /* From now on this process changes nothing: nft_commit() passes the messages to review(), which takes them. */
 typedef int nft_review_fn(void *ctx, struct buf *messages, struct err *err);
 void nft_divert_commits(nft_review_fn *review, void *ctx);

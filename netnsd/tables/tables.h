@@ -29,7 +29,7 @@ inquiry_job guard_table_set;
 /* Family bridge: the link with this index carries no frames of a bridge in the pod. A part of both jobs above.
  * The index 0 removes the table, and without one nothing is done. With guest_mac, the link
  * only refuses to send frames from other addresses. */
-int bridged_table_set(
+[[nodiscard]] int bridged_table_set(
 	const char *link, struct rec_int ifindex, const char *guest_mac, struct err *err);
 
 /* Family inet, named netclaim, for all devices of the pod: the source and the link of answers. The request is a

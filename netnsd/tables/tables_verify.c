@@ -6,7 +6,8 @@
 #include "netnsd/kernel/kernel_query.h"
 #include "netnsd/tables/nft.h"
 
-static int expect_table(struct nft *ret, uint16_t family, const char *link, struct err *err)
+[[nodiscard]] static int expect_table(
+	struct nft *ret, uint16_t family, const char *link, struct err *err)
 {
 	const int rc = nft_open(ret, family, link, err);
 
@@ -19,7 +20,7 @@ static int expect_table(struct nft *ret, uint16_t family, const char *link, stru
 		       : MIN(rc, 0);
 }
 
-static int refuse_earlier_form(const struct nft *nft, struct err *err)
+[[nodiscard]] static int refuse_earlier_form(const struct nft *nft, struct err *err)
 {
 	return err_set(err, ERR_CONFLICT, "the pod's nftables table %s has an earlier form",
 		nft->table);

@@ -34,7 +34,7 @@ static char *read_word(const char **at)
 	return xmemdup0(*at - len, len);
 }
 
-static int unexpected(const char *at, const char *wanted, struct err *err)
+[[nodiscard]] static int unexpected(const char *at, const char *wanted, struct err *err)
 {
 	skip_blanks(&at);
 	if (!*at)
@@ -49,7 +49,7 @@ static void read_value(const char **at, json_t *values)
 	(void)json_array_append_new(values, json_string_nocheck(word));
 }
 
-static int read_set(const char **at, json_t *values, struct err *err)
+[[nodiscard]] static int read_set(const char **at, json_t *values, struct err *err)
 {
 	if (!skip_symbol(at, "("))
 		return unexpected(*at, "\"(\"", err);
@@ -60,7 +60,7 @@ static int read_set(const char **at, json_t *values, struct err *err)
 }
 
 /* What follows a key. */
-static int read_comparison(
+[[nodiscard]] static int read_comparison(
 	const char **at, enum selector_operator *ret, json_t *values, struct err *err)
 {
 	const bool is_negated = skip_symbol(at, "!=");
@@ -83,7 +83,7 @@ static int read_comparison(
 	return read_set(at, values, err);
 }
 
-static int read_requirement(const char **at, struct selector *to, struct err *err)
+[[nodiscard]] static int read_requirement(const char **at, struct selector *to, struct err *err)
 {
 	const bool is_negated = skip_symbol(at, "!");
 	enum selector_operator comparison = SELECTOR_DOES_NOT_EXIST;
@@ -97,7 +97,7 @@ static int read_requirement(const char **at, struct selector *to, struct err *er
 	return selector_add(to, key, comparison, values, err);
 }
 
-static int read_requirements(const char *at, struct selector *to, struct err *err)
+[[nodiscard]] static int read_requirements(const char *at, struct selector *to, struct err *err)
 {
 	do {
 		if (read_requirement(&at, to, err) < 0)

@@ -15,4 +15,4 @@
 #define SELECTOR_TEXT_MAX 4096 /* bytes */
 
 /* After ERR_INVALID *ret is empty. The message may quote bytes of text that are not UTF-8. */
-int selector_parse(const char *text, struct selector *ret, struct err *err);
+[[nodiscard]] int selector_parse(const char *text, struct selector *ret, struct err *err);

@@ -49,7 +49,8 @@ static void add_annotation(
 		to->unknown = key;
 }
 
-static int check_known(const struct annotations *a, const char *driver, struct err *err)
+[[nodiscard]] static int check_known(
+	const struct annotations *a, const char *driver, struct err *err)
 {
 	if (!a->unknown)
 		return 0;
@@ -58,7 +59,8 @@ static int check_known(const struct annotations *a, const char *driver, struct e
 		driver, driver);
 }
 
-static int check_complete(const struct annotations *a, const char *driver, struct err *err)
+[[nodiscard]] static int check_complete(
+	const struct annotations *a, const char *driver, struct err *err)
 {
 	if (a->pods && a->network)
 		return 0;
@@ -70,7 +72,7 @@ static int check_complete(const struct annotations *a, const char *driver, struc
 			: "a label selector, such as app=db");
 }
 
-static int get_text(const json_t *value, const char **ret, struct err *err)
+[[nodiscard]] static int get_text(const json_t *value, const char **ret, struct err *err)
 {
 	const char *text = json_string_value(value);
 
@@ -82,7 +84,7 @@ static int get_text(const json_t *value, const char **ret, struct err *err)
 	return 0;
 }
 
-static int read_annotations(struct names_service *s, const struct annotations *a,
+[[nodiscard]] static int read_annotations(struct names_service *s, const struct annotations *a,
 	const char *driver, struct err *err)
 {
 	const char *pods = "", *network = "";
@@ -100,7 +102,7 @@ static int read_annotations(struct names_service *s, const struct annotations *a
 
 /* --- the Service -------------------------------------------------------------------------- */
 
-static int check_spec(const json_t *spec, const char *driver, struct err *err)
+[[nodiscard]] static int check_spec(const json_t *spec, const char *driver, struct err *err)
 {
 	if (strcmp(text_at(spec, "clusterIP"), "None") != 0)
 		return err_set(err, ERR_INVALID,

@@ -41,7 +41,7 @@ struct rollout_limits {
 };
 
 /* Parses "3" or "10%". */
-int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *err);
+[[nodiscard]] int rollout_parse_max(const char *text, struct rollout_limits *ret, struct err *err);
 
 /* Sets the step of each row, and tally and obstacle of each configuration. The owners must be
  * determined. Returns when the result may change without an event; UINT64_MAX: not. */

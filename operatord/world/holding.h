@@ -27,7 +27,7 @@ bool holding_equal(const struct holding *a, const struct holding *b);
 /* {"part": ["10.0.0.2-10.0.0.9"], "retired": […], "generation": 3, "until": 1767225600, "gone": true} */
 json_t *holding_encode(const struct holding *h);
 /* *ret must be zeroed, and is so after a failure. */
-int holding_decode(const json_t *object, struct holding *ret, struct err *err);
+[[nodiscard]] int holding_decode(const json_t *object, struct holding *ret, struct err *err);
 
 /* Adds the spans of a list of texts; NULL is an empty list. False if it has anything else. */
 bool spans_decode(const json_t *list, struct ip_set *to);

@@ -18,7 +18,7 @@ unsigned ledger_page_of(const char *node)
 
 /* --- decoding ----------------------------------------------------------------------------- */
 
-static int check_tree(const json_t *tree, struct err *err)
+[[nodiscard]] static int check_tree(const json_t *tree, struct err *err)
 {
 	const json_int_t version = json_integer_value(json_object_get(tree, "version"));
 	json_t *nodes = json_object_get(tree, "nodes");
@@ -41,7 +41,7 @@ static int check_tree(const json_t *tree, struct err *err)
 	return 0;
 }
 
-static int decode_stamps(const json_t *pages, uint64_t *stamps, struct err *err)
+[[nodiscard]] static int decode_stamps(const json_t *pages, uint64_t *stamps, struct err *err)
 {
 	if (pages && !json_is_object(pages))
 		return err_set(err, ERR_INVALID, "pages: must be an object");

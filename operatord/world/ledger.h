@@ -39,7 +39,7 @@ unsigned ledger_page_of(const char *node);
 
 /* Decodes a head or a page. Calls each for every node, and only if the whole text is valid; it takes the
  * holding. NULL and "" are an empty ledger. ret_stamps gets the stamp of each listed page, and 0 for the others. */
-int ledger_decode(const char *text,
+[[nodiscard]] int ledger_decode(const char *text,
 	void (*each)(void *ctx, const char *node, struct holding *holding), void *ctx,
 	uint64_t ret_stamps[static LEDGER_PAGES], struct err *err);
 

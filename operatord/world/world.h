@@ -311,7 +311,7 @@ void row_free(struct row *row);
 void world_ledger_event(struct world *w, const json_t *head, uint64_t version);
 void world_ledger_synced(struct world *w, uint64_t version);
 /* Takes the answer to a read of a page, or NULL if it does not exist. If it is invalid it stays outdated. */
-int world_page_read(struct world *w, unsigned page, const json_t *object, struct err *err);
+[[nodiscard]] int world_page_read(struct world *w, unsigned page, const json_t *object, struct err *err);
 /* The ledger is listed anew, and not used until then. */
 void world_doubt_ledger(struct world *w);
 /* To be called when the drafts are sent, because a later division may replace them before the watch reports the write. */

@@ -32,7 +32,7 @@ static int show_node_view(struct statctl *s, const char *pod_prefix)
 	return EXIT_SUCCESS;
 }
 
-static int send_probes(const json_t *asked, struct err *err)
+[[nodiscard]] static int send_probes(const json_t *asked, struct err *err)
 {
 	struct probe_request request = {};
 	struct probed_link link = {};

@@ -99,12 +99,12 @@ struct planned_config;
 int check_planned_config(const struct request *request, struct planned_config *ret);
 
 /* Prints the rows of a table that the request names, and then their changes; NULL: of both tables. */
-int watch_table(
+[[nodiscard]] int watch_table(
 	struct statctl *s, const struct request *request, const char *table, struct err *err);
 
 /* The full name of a table, from a short or full one; NULL for NULL. RUN_USAGE with err if there is no
  * such table. */
-int table_name_of(const char *operand, const char **ret, struct err *err);
+[[nodiscard]] int table_name_of(const char *operand, const char **ret, struct err *err);
 
 /* --- filters ---------------------------------------------------------------------------------- */
 
@@ -122,7 +122,7 @@ bool filter_is_set(const struct request *request);
 /* Removes the rows that the request does not name. */
 void filter_rows(const struct request *request, struct table_list_result *rows);
 /* ERR_NOT_FOUND if an operand matches the name of no row. what: "device", for the message. */
-int filter_check(const struct request *request, const char *what, const struct output_table *table,
+[[nodiscard]] int filter_check(const struct request *request, const char *what, const struct output_table *table,
 	const void *rows, size_t n, struct err *err);
 
 /* --- presentation of rows, in the table and for watchers -------------------------------------- */

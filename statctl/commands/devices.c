@@ -198,7 +198,7 @@ static void show_long(const struct output_table *table, const struct table_list_
 
 /* --- the command ------------------------------------------------------------------------------ */
 
-static int show(const struct request *request, struct table_list_result *rows, struct err *err)
+[[nodiscard]] static int show(const struct request *request, struct table_list_result *rows, struct err *err)
 {
 	const struct output_table table = {
 		columns, ARRAY_SIZE(columns), sizeof(struct device_row), rows};

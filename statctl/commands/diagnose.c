@@ -43,7 +43,8 @@ static bool has_no_interface(const struct alloc_row *row)
 }
 
 /* All devices are inspected at once, because each may wait for a silent router. */
-static int inspect_devices(struct statctl *s, struct diagnosis *all, size_t n, struct err *err)
+[[nodiscard]] static int inspect_devices(
+	struct statctl *s, struct diagnosis *all, size_t n, struct err *err)
 {
 	const struct diagnosed_peer *peer = all->peer;
 	const struct ip_text address = ip_address_text(&peer->address);
@@ -115,7 +116,7 @@ static int report_devices(enum output_format format, struct diagnosis *all, size
 	return worst == CHECK_BAD ? EXIT_DEGRADED : 0;
 }
 
-static int diagnose_rows(struct statctl *s, const struct request *request,
+[[nodiscard]] static int diagnose_rows(struct statctl *s, const struct request *request,
 	const struct diagnosed_peer *peer, const struct node_facts *node, struct err *err)
 {
 	const struct table_list_result *rows = &node->rows;

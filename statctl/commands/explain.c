@@ -393,7 +393,7 @@ static size_t explain_device(const struct request *r, const struct facts *f)
 
 /* --- the command ------------------------------------------------------------------------------ */
 
-static int explain(const struct request *request, const struct facts *f, struct err *err)
+[[nodiscard]] static int explain(const struct request *request, const struct facts *f, struct err *err)
 {
 	struct ip ip;
 

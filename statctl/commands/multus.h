@@ -17,16 +17,16 @@ struct multus_sources {
 };
 
 /* From the files that the request names. */
-int multus_read_files(const struct request *request, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_read_files(const struct request *request, struct multus_sources *ret, struct err *err);
 /* From the API server, and from the kubelet of this node. */
-int multus_read_node(struct statctl *s, const struct request *request, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_read_node(struct statctl *s, const struct request *request, struct multus_sources *ret, struct err *err);
 
 /* The devices that the kubelet has assigned to the containers of ret->pod. */
-int multus_ask_kubelet(const char *socket, struct multus_sources *ret, struct err *err);
-int multus_read_checkpoint(const char *path, struct multus_sources *ret, struct err *err);
-int multus_use_answer(const void *bytes, size_t len, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_ask_kubelet(const char *socket, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_read_checkpoint(const char *path, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_use_answer(const void *bytes, size_t len, struct multus_sources *ret, struct err *err);
 /* The same from the file or socket of --pod-resources or --checkpoint, if one of them was given. */
-int multus_read_kubelet(const struct multus_options *o, struct multus_sources *ret, struct err *err);
+[[nodiscard]] int multus_read_kubelet(const struct multus_options *o, struct multus_sources *ret, struct err *err);
 
 /* From now on this process has no capability. Call it before the kubelet or the API server is asked. */
-int multus_drop_privileges(struct err *err);
+[[nodiscard]] int multus_drop_privileges(struct err *err);

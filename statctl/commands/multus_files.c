@@ -47,7 +47,7 @@ static json_t *list_for(const char *kind, json_t *pods, const struct multus_sour
 	return strcmp(kind, "ResourceSlice") == 0 ? to->slices : NULL;
 }
 
-static int read_objects(const char *path, json_t *pods, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int read_objects(const char *path, json_t *pods, struct multus_sources *to, struct err *err)
 {
 	cleanup_manifest struct manifest m = {};
 
@@ -67,7 +67,7 @@ static int read_objects(const char *path, json_t *pods, struct multus_sources *t
 	return 0;
 }
 
-static int read_all(const struct strlist *paths, json_t *pods, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int read_all(const struct strlist *paths, json_t *pods, struct multus_sources *to, struct err *err)
 {
 	for (size_t i = 0; i < paths->n; i++)
 		if (read_objects(paths->v[i], pods, to, err) < 0)
@@ -76,7 +76,7 @@ static int read_all(const struct strlist *paths, json_t *pods, struct multus_sou
 }
 
 /* The only pod, or the one that the operand names. */
-static int choose_pod(const struct request *request, const json_t *pods, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int choose_pod(const struct request *request, const json_t *pods, struct multus_sources *to, struct err *err)
 {
 	const char *name = request->operands[0], *namespace = request->multus->namespace;
 	const json_t *pod = name ? object_find(pods, namespace ? namespace : "default", name) : json_array_get(pods, 0);
@@ -95,7 +95,7 @@ static int choose_pod(const struct request *request, const json_t *pods, struct 
 
 /* --- the kubelet ------------------------------------------------------------------------------ */
 
-static int read_whole(const char *path, size_t max_bytes, struct buf *ret, struct err *err)
+[[nodiscard]] static int read_whole(const char *path, size_t max_bytes, struct buf *ret, struct err *err)
 {
 	cleanup_close int fd = open(path, O_RDONLY | O_CLOEXEC);
 	ssize_t n = 1;
@@ -134,7 +134,7 @@ int multus_read_checkpoint(const char *path, struct multus_sources *ret, struct 
 	return 0;
 }
 
-static int read_answer(const char *path, struct multus_sources *ret, struct err *err)
+[[nodiscard]] static int read_answer(const char *path, struct multus_sources *ret, struct err *err)
 {
 	cleanup_buf struct buf bytes = BUF_INIT;
 	struct stat st;

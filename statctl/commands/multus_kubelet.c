@@ -103,7 +103,7 @@ static CURLcode transfer(const char *socket, const char *url, const struct buf *
 }
 
 /* message is the request's, without the prefix. */
-static int call(const char *socket, const char *method, const void *message, size_t len, struct reply *ret, struct err *err)
+[[nodiscard]] static int call(const char *socket, const char *method, const void *message, size_t len, struct reply *ret, struct err *err)
 {
 	const char prefix[GRPC_PREFIX_LEN] = {0, 0, 0, (char)(len >> 8), (char)len};
 	cleanup_free char *url = xasprintf(SERVICE "%s", method);

@@ -53,7 +53,7 @@ static void on_answer(void *ctx, const struct kube_error *error, const json_t *o
 	on_done(c, error, NULL);
 }
 
-static int get(struct cluster *c, const char *group, const char *resource, const char *namespace, const char *name,
+[[nodiscard]] static int get(struct cluster *c, const char *group, const char *resource, const char *namespace, const char *name,
 	json_t **ret, struct err *err)
 {
 	cleanup_free char *path = kube_path(group, namespace, resource, name, NULL);
@@ -65,7 +65,7 @@ static int get(struct cluster *c, const char *group, const char *resource, const
 }
 
 /* The same for an object that may be missing: then Multus fails, and the result says so. */
-static int get_into(struct cluster *c, const char *group, const char *resource, const char *namespace, const char *name,
+[[nodiscard]] static int get_into(struct cluster *c, const char *group, const char *resource, const char *namespace, const char *name,
 	json_t *list, struct err *err)
 {
 	json_t *object;
@@ -82,7 +82,7 @@ static void on_slice(void *ctx, const json_t *slice)
 	(void)json_array_append(c->answer, (json_t *)(uintptr_t)slice);
 }
 
-static int list_slices(struct cluster *c, const char *node, json_t **ret, struct err *err)
+[[nodiscard]] static int list_slices(struct cluster *c, const char *node, json_t **ret, struct err *err)
 {
 	cleanup_free char *path = kube_path(SLICES, NULL, "resourceslices", NULL, NULL);
 	cleanup_free char *selector = xasprintf("spec.nodeName=%s", node);
@@ -99,7 +99,7 @@ static int list_slices(struct cluster *c, const char *node, json_t **ret, struct
 /* --- objects ---------------------------------------------------------------------------------- */
 
 /* A first assignment, without any definition, says which ones are needed. */
-static int get_definitions(struct cluster *c, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int get_definitions(struct cluster *c, struct multus_sources *to, struct err *err)
 {
 	const struct assign_input in = {.pod = to->pod, .kubelet = &to->kubelet, .release = to->release};
 	struct assignment a;
@@ -117,7 +117,7 @@ static int get_definitions(struct cluster *c, struct multus_sources *to, struct 
 	return outcome;
 }
 
-static int get_claims(struct cluster *c, const char *namespace, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int get_claims(struct cluster *c, const char *namespace, struct multus_sources *to, struct err *err)
 {
 	const char *node = text_at(json_object_get(to->pod, "spec"), "nodeName");
 	cleanup_strlist struct strlist names = {};
@@ -132,7 +132,7 @@ static int get_claims(struct cluster *c, const char *namespace, struct multus_so
 	return outcome;
 }
 
-static int get_objects(struct cluster *c, const char *namespace, const char *name, struct multus_sources *to,
+[[nodiscard]] static int get_objects(struct cluster *c, const char *namespace, const char *name, struct multus_sources *to,
 	struct err *err)
 {
 	if (get(c, "v1", "pods", namespace, name, &to->pod, err) < 0)
@@ -148,7 +148,7 @@ static int get_objects(struct cluster *c, const char *namespace, const char *nam
 
 /* --- the kubelet ------------------------------------------------------------------------------ */
 
-static int ask_kubelet(const struct multus_options *o, struct multus_sources *to, struct err *err)
+[[nodiscard]] static int ask_kubelet(const struct multus_options *o, struct multus_sources *to, struct err *err)
 {
 	cleanup_free char *socket = xasprintf("%s/pod-resources/kubelet.sock", o->kubelet_dir);
 	cleanup_free char *checkpoint = xasprintf("%s/device-plugins/kubelet_internal_checkpoint", o->kubelet_dir);
@@ -172,7 +172,7 @@ static int ask_kubelet(const struct multus_options *o, struct multus_sources *to
 /* --- all of it -------------------------------------------------------------------------------- */
 
 /* As kubectl looks for it; in a container of the cluster its service account. */
-static int find_server(const struct multus_options *o, struct kube_access *ret, struct err *err)
+[[nodiscard]] static int find_server(const struct multus_options *o, struct kube_access *ret, struct err *err)
 {
 	const char *of_environment = getenv("KUBECONFIG"), *home = getenv("HOME");
 	cleanup_free char *of_home = xasprintf("%s/.kube/config", home ? home : "");

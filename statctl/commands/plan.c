@@ -40,7 +40,7 @@ static void report_of_host(
 	range_plan_fini(&ranges);
 }
 
-static int plan_host(struct statctl *s, const struct request *request,
+[[nodiscard]] static int plan_host(struct statctl *s, const struct request *request,
 	const struct planned_config *planned, struct plan_report *ret, struct err *err)
 {
 	json_auto_t *answer = NULL;

@@ -108,7 +108,7 @@ static const struct output_table table = {
 /* --- the command ------------------------------------------------------------------------------ */
 
 /* Removes the pools that the operands do not name. */
-static int choose(const struct request *request, struct pools_result *r, struct err *err)
+[[nodiscard]] static int choose(const struct request *request, struct pools_result *r, struct err *err)
 {
 	size_t n = 0;
 

@@ -20,7 +20,7 @@ static bool can_prepare(const struct status_result *r)
 }
 
 /* 0: settled, which a node without statd is, too. 1: not yet, err has the reason. */
-static int check_settled(struct statctl *s, struct err *err)
+[[nodiscard]] static int check_settled(struct statctl *s, struct err *err)
 {
 	struct status_result r = {};
 

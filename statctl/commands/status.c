@@ -180,7 +180,7 @@ static bool is_awaited(const struct request *request, const struct status_result
 }
 
 /* Asks until the node is serving or the time is over. Returns like the last call. */
-static int ask(
+[[nodiscard]] static int ask(
 	struct statctl *s, const struct request *request, struct status_result *r, struct err *err)
 {
 	const uint64_t end = now_ms() + (uint64_t)request->wait_s * 1000;

@@ -138,7 +138,7 @@ static void result_fini(struct traffic_result *r)
 }
 
 /* Only the rows that the request names. */
-static int read_rows(struct statctl *s, const struct request *request,
+[[nodiscard]] static int read_rows(struct statctl *s, const struct request *request,
 	struct traffic_result *ret, struct err *err)
 {
 	size_t n = 0;
@@ -242,7 +242,8 @@ static void print_rates(const struct request *request, struct traffic_result *no
 }
 
 /* Returns only with an error. */
-static int watch_rates(struct statctl *s, const struct request *request, struct err *err)
+[[nodiscard]] static int watch_rates(
+	struct statctl *s, const struct request *request, struct err *err)
 {
 	struct traffic_result before = {};
 	bool has_read = false, is_away = false;

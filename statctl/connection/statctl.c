@@ -67,7 +67,7 @@ static char *advice_for(int sys, const char *path)
 	return xasprintf(" Only root and members of group %u have access.", (unsigned)st.st_gid);
 }
 
-static int explain(const struct statctl *s, const char *path, int sys, struct err *err)
+[[nodiscard]] static int explain(const struct statctl *s, const char *path, int sys, struct err *err)
 {
 	cleanup_free char *advice = advice_for(sys, path);
 	cleanup_free char *failure =
@@ -85,7 +85,7 @@ void statctl_init(struct statctl *s, const char *runtime_dir)
 	(void)uv_loop_init(&s->loop);
 }
 
-static int ensure_connection(struct statctl *s, struct err *err)
+[[nodiscard]] static int ensure_connection(struct statctl *s, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s/query.sock", s->runtime_dir);
 	struct err why = ERR_INIT;

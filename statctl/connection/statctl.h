@@ -22,7 +22,7 @@ void statctl_init(struct statctl *s, const char *runtime_dir);
 /* Sends a request and waits for the answer; request NULL: the method has no parameters. result is a zeroed record of the method's type; on
  * success the caller must fini it, on failure it is unchanged. Without a connection it tries once to
  * connect; the error includes advice for the user. */
-int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,
+[[nodiscard]] int statctl_call(struct statctl *s, enum api_method method, const void *request, void *result,
 	struct err *err);
 /* Makes a call for each request that is not NULL, all at once. Returns the index of the first one that has failed, or n. */
 size_t statctl_call_all(struct statctl *s, enum api_method method, size_t n, const void *const *requests,
@@ -39,5 +39,5 @@ struct watcher {
 	void *ctx;
 };
 /* Returns only with an error, when the connection is lost or refused. */
-int statctl_watch(struct statctl *s, const struct table_list *request,
+[[nodiscard]] int statctl_watch(struct statctl *s, const struct table_list *request,
 	const struct watcher *watcher, struct err *err);

@@ -6,7 +6,7 @@
 #include "statctl/convert/fields.h"
 
 /* A grammar as in check.h: the name of an interface that `parent` does not take for a pattern. */
-int check_parent_name(const char *text, struct err *err);
+[[nodiscard]] int check_parent_name(const char *text, struct err *err);
 
 void convert_mac(struct section *s);
 /* Reads the field runtimeConfig. */

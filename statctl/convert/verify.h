@@ -12,4 +12,5 @@ void verify_network(const struct section *config);
  * from vf_networks_complete(). */
 void verify_networks(struct converted_networks *all, const json_t *entries);
 /* The configuration of a node that has only this network, with a parent in place of a placeholder. */
-int verify_decode(const json_t *network, struct node_config *ret, struct err *err);
+[[nodiscard]] int verify_decode(
+	const json_t *network, struct node_config *ret, struct err *err);

@@ -114,7 +114,7 @@ bool vf_resource_is_same(const struct vf_resource *a, const struct vf_resource *
 
 /* --- fields that both have ---------------------------------------------------------------- */
 
-static int check_bare_name(const char *text, struct err *err)
+[[nodiscard]] static int check_bare_name(const char *text, struct err *err)
 {
 	cleanup_free char *whole = xasprintf(OPERATOR_PREFIX "/%s", text);
 
@@ -157,7 +157,8 @@ static bool parse_span(char *text, int64_t *first, int64_t *last)
 }
 
 /* spans is like "0-3,4,8". Those that follow each other become one range. */
-static int add_spans(struct vf_resource *r, struct vf_range range, char *spans, struct err *err)
+[[nodiscard]] static int add_spans(
+	struct vf_resource *r, struct vf_range range, char *spans, struct err *err)
 {
 	const size_t n_earlier = r->ranges.n;
 
@@ -180,7 +181,7 @@ static int add_spans(struct vf_resource *r, struct vf_range range, char *spans, 
 }
 
 /* entry is like "ens1f0", "ens1f0#0-3" or "0000:03:00.0#0-3". */
-static int add_pf(struct vf_resource *r, const char *entry, bool is_pci,
+[[nodiscard]] static int add_pf(struct vf_resource *r, const char *entry, bool is_pci,
 	struct vf_settings settings, struct err *err)
 {
 	cleanup_free char *copy = xstrdup(entry);

@@ -190,7 +190,7 @@ static char *format_entry(const struct selection *entry, const char *if_name)
 }
 
 /* A network that a node would refuse has its own remark, so its entries pass. */
-static int plan_entry(
+[[nodiscard]] static int plan_entry(
 	const json_t *network, const char *annotation, struct alloc_row *ret, struct err *err)
 {
 	struct examples examples = {};
@@ -244,7 +244,7 @@ struct planned {
 	struct alloc_row row;
 };
 
-static int check_earlier(const struct planned *all, size_t at, struct err *err)
+[[nodiscard]] static int check_earlier(const struct planned *all, size_t at, struct err *err)
 {
 	for (size_t i = 0; i < at; i++) {
 		if (str_equal(all[i].if_name, all[at].if_name))

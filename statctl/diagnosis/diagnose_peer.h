@@ -14,6 +14,7 @@ struct diagnosed_peer {
 };
 
 /* words: nothing, or ADDRESS[:PORT[/PROTOCOL]] after an optional "to" or "from". The list ends with NULL. */
-int diagnosed_peer_parse(char *const *words, struct diagnosed_peer *ret, struct err *err);
+[[nodiscard]] int diagnosed_peer_parse(
+	char *const *words, struct diagnosed_peer *ret, struct err *err);
 /* As in "to TCP port 80 of 10.0.0.1", or "from 10.0.0.1 to TCP port 80". The caller frees it. */
 char *diagnosed_peer_describe(const struct diagnosed_peer *peer);

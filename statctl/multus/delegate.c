@@ -67,7 +67,7 @@ static bool has_type(struct json_text object)
 	return type != NULL;
 }
 
-static int check_type(struct json_text plugin, struct err *err)
+[[nodiscard]] static int check_type(struct json_text plugin, struct err *err)
 {
 	cleanup_free char *type = shape_get_text(plugin, "type");
 
@@ -79,7 +79,7 @@ static int check_type(struct json_text plugin, struct err *err)
 }
 
 /* The CNI library reads the members of a list itself, and does not accept null for them. */
-static int check_list(struct json_text object, struct err *err)
+[[nodiscard]] static int check_list(struct json_text object, struct err *err)
 {
 	static const char *const names[] = {"cniVersion", "cniVersions", "disableCheck", "disableGC"};
 	struct json_text value;
@@ -91,7 +91,7 @@ static int check_list(struct json_text object, struct err *err)
 }
 
 /* An empty name is valid, since Multus replaces it. */
-static int check_name(struct json_text value, struct err *err)
+[[nodiscard]] static int check_name(struct json_text value, struct err *err)
 {
 	static const char valid[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-";
 	cleanup_free char *name = shape_text(value);
@@ -167,7 +167,7 @@ static void put_object(struct json_text object, const struct setting *settings, 
 	buf_put(ret, at, (size_t)(object.at + object.len - at));
 }
 
-static int put_plugins(struct json_text list, const struct setting *settings, size_t n, struct buf *ret, struct err *err)
+[[nodiscard]] static int put_plugins(struct json_text list, const struct setting *settings, size_t n, struct buf *ret, struct err *err)
 {
 	struct json_text_walk walk = json_text_walk(list);
 	struct json_text none, plugin;
@@ -188,7 +188,7 @@ static int put_plugins(struct json_text list, const struct setting *settings, si
 }
 
 /* The object of the configuration; the text around it is white space. */
-static int parse(const char *config, struct json_text *ret, struct err *err)
+[[nodiscard]] static int parse(const char *config, struct json_text *ret, struct err *err)
 {
 	struct err why;
 

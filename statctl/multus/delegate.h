@@ -11,7 +11,7 @@
 /* Appends config to *ret with deviceID and pciBusID set to device_id (NULL: neither is touched): in the configuration
  * itself, or in each plugin of a list. All other bytes of the object stay as they are, but a name that is missing
  * is added, as Multus does. ERR_INVALID: it is no CNI configuration. */
-int delegate_config(const char *config, const char *name, const char *device_id, struct buf *ret, struct err *err);
+[[nodiscard]] int delegate_config(const char *config, const char *name, const char *device_id, struct buf *ret, struct err *err);
 
 /* The type of the plugin, or of the first one of a list; NULL: there is none. The caller's. *ret_has_device: whether it
  * names a device itself. */

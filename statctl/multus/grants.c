@@ -107,7 +107,7 @@ bool grants_order(struct grants *g, const json_t *pod, enum multus_release relea
 
 /* --- the answer ------------------------------------------------------------------------------- */
 
-static int add_devices(const json_t *container, struct grants *ret, struct err *err)
+[[nodiscard]] static int add_devices(const json_t *container, struct grants *ret, struct err *err)
 {
 	JSON_FOR_EACH (entry, json_object_get(container, "devices"))
 		JSON_FOR_EACH (id, json_object_get(entry, "deviceIds")) {
@@ -131,7 +131,7 @@ static const char *id_of_cdi(const char *name)
 	return equals && !strchr(equals + 1, '=') ? equals + 1 : NULL;
 }
 
-static int add_claim(const json_t *container, const json_t *claim, enum multus_release release, struct grants *ret,
+[[nodiscard]] static int add_claim(const json_t *container, const json_t *claim, enum multus_release release, struct grants *ret,
 	struct err *err)
 {
 	const char *key = text_at(claim, release == MULTUS_4_1 ? "className" : "claimName");
@@ -151,7 +151,7 @@ static int add_claim(const json_t *container, const json_t *claim, enum multus_r
 	return 0;
 }
 
-static int add_container(const json_t *container, enum multus_release release, struct grants *ret, struct err *err)
+[[nodiscard]] static int add_container(const json_t *container, enum multus_release release, struct grants *ret, struct err *err)
 {
 	if (add_devices(container, ret, err) < 0)
 		return -1;
@@ -180,7 +180,7 @@ int grants_of_answer(const json_t *pods, const char *namespace, const char *name
 
 /* --- the checkpoint --------------------------------------------------------------------------- */
 
-static int add_ids(const json_t *entry, const json_t *ids, struct grants *ret, struct err *err)
+[[nodiscard]] static int add_ids(const json_t *entry, const json_t *ids, struct grants *ret, struct err *err)
 {
 	JSON_FOR_EACH (id, ids) {
 		const struct grant grant = {
@@ -198,7 +198,7 @@ static int add_ids(const json_t *entry, const json_t *ids, struct grants *ret, s
 }
 
 /* The IDs are in a list for each NUMA node; old kubelets have one list. */
-static int add_entry(const json_t *entry, struct grants *ret, struct err *err)
+[[nodiscard]] static int add_entry(const json_t *entry, struct grants *ret, struct err *err)
 {
 	json_t *ids = json_object_get(entry, "DeviceIDs");
 

@@ -34,14 +34,14 @@ struct grants {
 #define GRANTS_MAX 16384
 
 /* Appends a copy of the grant's texts. ERR_INVALID: there are too many. */
-int grants_add(struct grants *g, const struct grant *grant, struct err *err);
+[[nodiscard]] int grants_add(struct grants *g, const struct grant *grant, struct err *err);
 void grants_fini(struct grants *g);
 
 /* Appends what the pod has in the answer of the pod-resources API, a list of answer_decode(). 1: it is not in there. */
-int grants_of_answer(const json_t *pods, const char *namespace, const char *name, enum multus_release release,
+[[nodiscard]] int grants_of_answer(const json_t *pods, const char *namespace, const char *name, enum multus_release release,
 	struct grants *ret, struct err *err);
 /* The same of the text of the file kubelet_internal_checkpoint, for the pod with this UID. */
-int grants_of_checkpoint(const char *text, size_t len, const char *uid, enum multus_release release, struct grants *ret,
+[[nodiscard]] int grants_of_checkpoint(const char *text, size_t len, const char *uid, enum multus_release release, struct grants *ret,
 	struct err *err);
 
 /*

@@ -45,7 +45,7 @@ struct output_table {
 
 /* Sorts the rows by this column, in natural order (dummy2 before dummy10); NULL: by the first one. The
  * case of the heading is ignored. ERR_INVALID with the names of the columns if it does not exist. */
-int output_table_sort(const struct output_table *t, void *rows, size_t n, const char *column,
+[[nodiscard]] int output_table_sort(const struct output_table *t, void *rows, size_t n, const char *column,
 	struct err *err);
 /* Whether the name of a row matches this pattern of fnmatch(3). */
 bool output_table_has(

@@ -19,6 +19,6 @@ struct rebuilt_claim {
 };
 
 /* rows: at least one. spec: config_settings() of the configuration that has given them their parameters. */
-int claim_of_rows(const struct claim_rows *rows, const json_t *spec,
+[[nodiscard]] int claim_of_rows(const struct claim_rows *rows, const json_t *spec,
 	const struct node_config_spec *planned, struct rebuilt_claim *ret, struct err *err);
 void rebuilt_claim_fini(struct rebuilt_claim *rebuilt);

@@ -318,7 +318,8 @@ static const json_t *find_object(const json_t *objects, const char *name)
 	return NULL;
 }
 
-static int choose_sides(struct cluster_plan *p, bool is_of_one_node, struct err *err)
+[[nodiscard]] static int choose_sides(
+	struct cluster_plan *p, bool is_of_one_node, struct err *err)
 {
 	const json_t *object = p->planned->object;
 	const json_t *present = find_object(
@@ -437,7 +438,7 @@ JSON_MASK(cilium_metadata_mask, {"namespace", NULL});
 JSON_MASK(cilium_mask, {"metadata", &cilium_metadata_mask}, {"data", &cilium_data_mask});
 
 /* Before the installation the cluster lacks the CRDs. */
-static int read_cluster(struct cluster_plan *p, struct err *err)
+[[nodiscard]] static int read_cluster(struct cluster_plan *p, struct err *err)
 {
 	relay_read_lists(p->lists, N_LISTS);
 	for (int i = LIST_NODES; i <= LIST_NODE_CONFIG; i++)

@@ -12,5 +12,5 @@ struct planned_config {
 };
 
 /* only_node may be NULL. *ret must be zeroed; call plan_report_fini() also after a failure. */
-int cluster_plan_make(const struct planned_config *planned, const char *only_node,
+[[nodiscard]] int cluster_plan_make(const struct planned_config *planned, const char *only_node,
 	struct plan_report *ret, struct err *err);

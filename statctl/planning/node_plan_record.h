@@ -80,4 +80,5 @@ enum check_result planned_result(const struct check_verdict *verdict);
 /* The agent's answer, which the caller owns. */
 json_t *node_plan_encode(const struct node_plan *plan);
 /* *ret must be zeroed. */
-int node_plan_decode(const json_t *answer, struct node_plan *ret, struct err *err);
+[[nodiscard]] int node_plan_decode(
+	const json_t *answer, struct node_plan *ret, struct err *err);

@@ -169,7 +169,7 @@ static void on_planner_exit(uv_process_t *process, int64_t status UNUSED, int si
 			"%s has ended; its message is above", program_of(each));
 }
 
-static int spawn_planner(struct planners *p, const struct manager_type *manager,
+[[nodiscard]] static int spawn_planner(struct planners *p, const struct manager_type *manager,
 	const char *directory, struct err *err)
 {
 	struct planner *each = &p->v[p->n++];
@@ -229,7 +229,7 @@ static void borrow_devices(struct planners *p, const struct manager_type *manage
 		strlist_add(&p->in_doubt, manager->name);
 }
 
-static int spawn_all(struct planners *p, const char *directory, struct err *err)
+[[nodiscard]] static int spawn_all(struct planners *p, const char *directory, struct err *err)
 {
 	for (const struct manager_type *const *manager = manager_types; *manager; manager++) {
 		cleanup_free char *initializer = schema_initializer(*manager);
@@ -286,7 +286,8 @@ static bool has_ended(const struct planner *each)
 	return !each->runs;
 }
 
-static int start_and_wait(struct planners *p, const char *directory, struct err *err)
+[[nodiscard]] static int start_and_wait(
+	struct planners *p, const char *directory, struct err *err)
 {
 	(void)spawn_all(p, directory, &p->failure);
 	if (!wait_for_each(p, has_started, START_MS) && p->failure.kind == ERR_NONE)

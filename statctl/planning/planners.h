@@ -37,7 +37,7 @@ struct planners {
 
 /* Starts those that the configuration enables, and waits for their devices. The first four members of *p must be
  * set, and the others zeroed. Call planners_stop() also after a failure. */
-int planners_start(struct planners *p, struct err *err);
+[[nodiscard]] int planners_start(struct planners *p, struct err *err);
 void planners_stop(struct planners *p);
 
 /* That of a manager, or of netnsd for NULL. NULL if it was not started. */

@@ -42,7 +42,7 @@ static struct rec_bool nri_is_connected(const struct status_result *status)
 
 /* --- the kernel --------------------------------------------------------------------------- */
 
-static int add_addresses_of_link(
+[[nodiscard]] static int add_addresses_of_link(
 	struct nl *nl, int ifindex, struct strlist *to, struct err *err)
 {
 	cleanup_address_list struct address_list all = {};
@@ -61,7 +61,7 @@ static void add_next_hop(void *set, const struct node_address *address)
 		ip_set_append(set, ip_span_of(&address->prefix));
 }
 
-static int list_next_hops(struct nl *nl, struct strlist *to, struct err *err)
+[[nodiscard]] static int list_next_hops(struct nl *nl, struct strlist *to, struct err *err)
 {
 	cleanup_ip_set struct ip_set hops = {};
 

@@ -16,11 +16,12 @@ struct present_node {
 };
 
 /* *ret must be zeroed. Call present_node_fini() also after a failure. */
-int present_node_read(struct statctl *s, struct present_node *ret, struct err *err);
+[[nodiscard]] int present_node_read(
+	struct statctl *s, struct present_node *ret, struct err *err);
 void present_node_fini(struct present_node *node);
 
 /* Fills the members about NRI, Cilium and the node's addresses. */
-int present_node_describe(const struct statctl *s, const struct present_node *node,
-	struct node_plan *to, struct err *err);
+[[nodiscard]] int present_node_describe(const struct statctl *s,
+	const struct present_node *node, struct node_plan *to, struct err *err);
 /* Fills the other members of a parent that has its name. */
 void present_parent_describe(struct planned_parent *parent);

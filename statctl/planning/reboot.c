@@ -292,8 +292,8 @@ static bool choose_device(
 /* --- new rows ----------------------------------------------------------------------------- */
 
 /* statd learns the node's addresses from a manager, after it has chosen one. */
-static int avoid_addresses_of_node(struct reboot *r, const struct address_use *use,
-	struct device_config *config, struct err *err)
+[[nodiscard]] static int avoid_addresses_of_node(struct reboot *r,
+	const struct address_use *use, struct device_config *config, struct err *err)
 {
 	const struct interface_options *options = config_interface(config);
 	struct address_swap swap = {.namespace = use->owner.namespace,
@@ -314,8 +314,8 @@ static int avoid_addresses_of_node(struct reboot *r, const struct address_use *u
 	return 0;
 }
 
-static int make_row(struct reboot *r, const struct attempt *a, struct plan_item *item,
-	struct strlist *given, struct alloc_row *ret, struct err *err)
+[[nodiscard]] static int make_row(struct reboot *r, const struct attempt *a,
+	struct plan_item *item, struct strlist *given, struct alloc_row *ret, struct err *err)
 {
 	const struct address_use use = {
 		.owner = plan_address_owner(&a->plan, item, a->rules.is_command),

@@ -52,7 +52,7 @@ static void find_daemon_pods(struct asked_node *nodes, size_t n)
 	}
 }
 
-static int receive_record(const struct rec_desc *desc, void *ret, struct err *err)
+[[nodiscard]] static int receive_record(const struct rec_desc *desc, void *ret, struct err *err)
 {
 	json_auto_t *tree = relay_receive_json(NULL, err);
 

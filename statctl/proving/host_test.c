@@ -118,8 +118,9 @@ static void test_pool(struct statctl *s, const struct test_choice *choice, const
 	rec_fini(&rec_node_view, &view);
 }
 
-static int test_pools(struct statctl *s, const struct test_choice *choice, const char *node,
-	const struct pools_result *pools, struct test_rows *ret, struct err *err)
+[[nodiscard]] static int test_pools(struct statctl *s, const struct test_choice *choice,
+	const char *node, const struct pools_result *pools, struct test_rows *ret,
+	struct err *err)
 {
 	cleanup_strlist struct strlist networks = {};
 

@@ -22,7 +22,7 @@ struct pinging {
 };
 
 /* Needs the sysctl ping_group_range, or may_be_raw. The socket neither fragments a packet nor follows a path's MTU. */
-int ping_open(struct pinging *p, struct err *err);
+[[nodiscard]] int ping_open(struct pinging *p, struct err *err);
 void ping_close(struct pinging *p);
 /* size is that of the IP packet. */
 bool ping_answers(struct pinging *p, uint32_t size, int tries);

@@ -50,8 +50,8 @@ static uint32_t find_largest(struct pinging *p, uint32_t mtu)
 	return passes;
 }
 
-static int probe_host(struct nl *nl, const struct link_info *link, const char *address,
-	bool tries_full_size, struct probed_hosts *to, struct err *err)
+[[nodiscard]] static int probe_host(struct nl *nl, const struct link_info *link,
+	const char *address, bool tries_full_size, struct probed_hosts *to, struct err *err)
 {
 	const uint64_t end_ms = now_ms() + CONFIRM_MS;
 	struct pinging p = {.host = ip_prefix_from(address), .ifindex = link->ifindex};
@@ -127,7 +127,8 @@ static void await_link(struct nl *nl)
 }
 
 /* The routes for answers to other subnets are in tables of their own, and may be the only ones with a router. */
-static int list_routers(struct nl *nl, int ifindex, struct strlist *to, struct err *err)
+[[nodiscard]] static int list_routers(
+	struct nl *nl, int ifindex, struct strlist *to, struct err *err)
 {
 	cleanup_route_list struct route_list routes = {};
 
@@ -142,7 +143,7 @@ static int list_routers(struct nl *nl, int ifindex, struct strlist *to, struct e
 	return 0;
 }
 
-static int describe_link(
+[[nodiscard]] static int describe_link(
 	struct nl *nl, const struct link_info *link, struct probed_link *ret, struct err *err)
 {
 	cleanup_address_list struct address_list addresses = {};
@@ -159,7 +160,7 @@ static int describe_link(
 	return 0;
 }
 
-static int probe_link(struct nl *nl, const struct link_info *link,
+[[nodiscard]] static int probe_link(struct nl *nl, const struct link_info *link,
 	const struct probe_request *request, struct probed_link *ret, struct err *err)
 {
 	const bool has_peers = request->peers.n > 0;

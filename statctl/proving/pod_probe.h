@@ -7,4 +7,5 @@
 
 /* Sends packets by the one interface that netclaim has given this pod. It needs no capability. *ret must be zeroed, and the
  * caller must fini it, also after a failure. */
-int pod_probe(const struct probe_request *request, struct probed_link *ret, struct err *err);
+[[nodiscard]] int pod_probe(
+	const struct probe_request *request, struct probed_link *ret, struct err *err);

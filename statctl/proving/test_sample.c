@@ -186,7 +186,7 @@ static bool all_nodes_have_chosen_networks(const struct test_sample *t)
 	return true;
 }
 
-static int check_choice(const struct test_sample *t, struct err *err)
+[[nodiscard]] static int check_choice(const struct test_sample *t, struct err *err)
 {
 	const char *name = t->choice->node;
 	const struct tested_node *node = name ? test_sample_find_node(t, name) : NULL;

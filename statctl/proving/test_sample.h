@@ -44,7 +44,7 @@ struct test_sample {
 };
 
 /* Reads the cluster through the relay. Only ret->choice is set before. The caller must fini *ret, also after a failure. */
-int test_sample_read(struct test_sample *ret, struct err *err);
+[[nodiscard]] int test_sample_read(struct test_sample *ret, struct err *err);
 /* Returns NULL if the node is unknown or not Ready. */
 struct tested_node *test_sample_find_node(const struct test_sample *t, const char *name);
 void test_sample_fini(struct test_sample *sample);

@@ -16,14 +16,15 @@ struct test_choice {
 };
 
 /* With pods that the plugin creates (statctl/relay/relay.h). */
-int cluster_test(const struct test_choice *choice, struct test_rows *ret, struct err *err);
+[[nodiscard]] int cluster_test(
+	const struct test_choice *choice, struct test_rows *ret, struct err *err);
 /* With commands of netclaim-run. It needs root. */
-int host_test(struct statctl *s, const struct test_choice *choice, struct test_rows *ret,
-	struct err *err);
+[[nodiscard]] int host_test(struct statctl *s, const struct test_choice *choice,
+	struct test_rows *ret, struct err *err);
 
 bool test_choice_has(const struct test_choice *choice, const char *network);
 /* Fails if a chosen network is not known, or if none is. */
-int test_choice_check(
+[[nodiscard]] int test_choice_check(
 	const struct test_choice *choice, const struct strlist *known, struct err *err);
 /* As format_names(). The caller frees the result. */
 char *test_format_names(const struct strlist *names);

@@ -25,7 +25,7 @@ struct page_reader {
 void page_reader_feed(struct page_reader *r, const char *bytes, size_t len);
 /* Frees the reader. Returns -1 if the page is invalid, or if an item was skipped. In either case *ret_next is the token of the
  * next page, which the caller frees, or NULL. */
-int page_reader_end(struct page_reader *r, char **ret_next, struct err *err);
+[[nodiscard]] int page_reader_end(struct page_reader *r, char **ret_next, struct err *err);
 
 /* Decodes the part of a JSON text that mask selects, or all of it if mask is NULL. The caller owns the result. Returns NULL if
  * the text is invalid, or if its tree would need too much memory. */

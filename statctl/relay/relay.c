@@ -49,7 +49,7 @@ void relay_send(const char *fmt, ...)
 }
 
 /* kubectl may print warnings before its error. */
-static int take_failure(const struct buf *text, struct err *err)
+[[nodiscard]] static int take_failure(const struct buf *text, struct err *err)
 {
 	const char *line = text->len ? text->data : "kubectl has failed";
 	size_t len = strlen(line);
@@ -113,7 +113,7 @@ static size_t read_chunk(struct reply *reply, char chunk[CHUNK_BYTES])
 }
 
 /* Of a reply that is too long, *ret gets the end. */
-static int read_whole(struct reply *reply, struct buf *ret, struct err *err)
+[[nodiscard]] static int read_whole(struct reply *reply, struct buf *ret, struct err *err)
 {
 	const bool is_too_long = reply->bytes_left > MAX_OBJECT_BYTES;
 	char chunk[CHUNK_BYTES];

@@ -48,7 +48,7 @@ void relay_progress(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 void relay_send(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* Reads the reply to the next request, and sends the batch before the first one. After a failure err has kubectl's message,
  * and is ERR_NOT_FOUND if the server has no such object or resource. If the plugin has ended, so does this process. */
-int relay_receive(struct buf *ret, struct err *err);
+[[nodiscard]] int relay_receive(struct buf *ret, struct err *err);
 /* The same for a reply in JSON, of which mask, unless it is NULL, selects a part. The caller owns the result; NULL after a failure. */
 json_t *relay_receive_json(const struct json_mask *mask, struct err *err);
 

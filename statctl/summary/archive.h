@@ -8,4 +8,4 @@
 
 /* only_node: the node whose state and logs it has; NULL: up to ten, first those whose pod of netclaim is not ready. */
 void archive_of_cluster(const char *driver_name, const char *only_node);
-int archive_of_host(struct statctl *s, struct err *err);
+[[nodiscard]] int archive_of_host(struct statctl *s, struct err *err);

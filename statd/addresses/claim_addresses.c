@@ -311,7 +311,7 @@ static const struct alloc_row *find_sole_holder(const struct pool_request *r, bo
 }
 
 /* The message becomes an Event, so it names no pod of another namespace. */
-static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
+[[nodiscard]] static int refuse_full(const struct pool_request *r, bool v6, struct err *err)
 {
 	const char *shortage = text_at(r->use->shortages, r->pool->name);
 	char address[IP_TEXT_SIZE];
@@ -332,7 +332,7 @@ static const struct address_range *range_of_ordinal(const struct pool_request *r
 	return address_pool_range_of_pod(r->pool, r->use->owner.namespace, r->use->owner.pod_name, v6);
 }
 
-static int take_by_ordinal(
+[[nodiscard]] static int take_by_ordinal(
 	const struct pool_request *r, const struct address_range *range, struct strlist *to, struct err *err)
 {
 	const char *pod_name = r->use->owner.pod_name;
@@ -367,7 +367,7 @@ static int take_by_ordinal(
 }
 
 /* Adds an address of this family, if the pool has the family for this pod. */
-static int take_of_family(const struct pool_request *r, bool v6, struct strlist *to, struct err *err)
+[[nodiscard]] static int take_of_family(const struct pool_request *r, bool v6, struct strlist *to, struct err *err)
 {
 	const struct address_range *reserved = range_of_ordinal(r, v6);
 	cleanup_free char *address = NULL;
@@ -390,7 +390,7 @@ static int take_of_family(const struct pool_request *r, bool v6, struct strlist 
 }
 
 /* An address by ordinal needs no part from the operator. */
-static int check_part(const struct pool_request *r, struct err *err)
+[[nodiscard]] static int check_part(const struct pool_request *r, struct err *err)
 {
 	const struct strlist *subnets = &r->pool->without_part;
 	bool needs_part = false;
@@ -410,7 +410,7 @@ static int check_part(const struct pool_request *r, struct err *err)
 	return err_set(err, ERR_BUSY, "%s: %s", why.message, why_no_more(r->use));
 }
 
-static int take_from_ranges(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
+[[nodiscard]] static int take_from_ranges(const struct pool_request *r, struct device_config *config, struct strlist *ret, struct err *err)
 {
 	const struct address_pool *pool = r->pool;
 
@@ -427,7 +427,7 @@ static int take_from_ranges(const struct pool_request *r, struct device_config *
 	return config_add_addresses(config, ret, ORIGIN_RANGE, err);
 }
 
-static int take_from_pool(const struct pool_request *r, const struct address_source *source, struct device_config *config,
+[[nodiscard]] static int take_from_pool(const struct pool_request *r, const struct address_source *source, struct device_config *config,
 	struct strlist *ret, struct err *err)
 {
 	if (address_pool_check_safe(r->pool, err) < 0 ||
@@ -483,7 +483,7 @@ int claim_take_addresses(const struct address_pool_list *pools, const struct tab
 }
 
 /* Says who has the addresses of a family. If no pod has one, waiting for a pod's end would not help. */
-static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tried, const struct ip_set *of_rows,
+[[nodiscard]] static int refuse_taken(const struct address_pool *pool, const struct rec_ip *tried, const struct ip_set *of_rows,
 	const struct taken_addresses *taken, uint64_t search_ms, struct err *err)
 {
 	cleanup_ip_set struct ip_set all = address_pool_set(pool), ranges = ip_set_of_family(&all, rec_ip_is_v6(tried));

@@ -43,7 +43,7 @@ struct address_use {
  * that of the pod's ordinal, or else the owner's last one, or else of the first range with a free one. It gives only the routers and routes if they name none, if the
  * pod's annotation names the addresses, or if a plugin or a DHCP server is asked later. ERR_INVALID: there is no such pool, it has
  * no address for this pod, or the interface has as many addresses as it can have. ERR_BUSY: no address is free. */
-int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
+[[nodiscard]] int claim_take_addresses(const struct address_pool_list *pools, const struct tables *tables,
 	const struct address_use *use, struct address_turns *turns, struct device_config *config, struct err *err);
 
 /* An address of a range that has turned out to be taken. */
@@ -55,11 +55,11 @@ struct address_swap {
 };
 /* Gives the device another address of the same family from its pool, and the routes for it. The node's addresses in turns must be up to
  * date. If none is free, ERR_BUSY while pods have some, and else ERR_CONFLICT. */
-int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
+[[nodiscard]] int claim_replace_address(const struct address_pool_list *pools, const struct tables *tables, struct address_turns *turns,
 	const struct address_swap *swap, struct device_config *config, struct err *err);
 
 /* Fails if the interface cannot have that many addresses. */
-int config_add_addresses(struct device_config *config, const struct strlist *addresses, enum address_origin origin, struct err *err);
+[[nodiscard]] int config_add_addresses(struct device_config *config, const struct strlist *addresses, enum address_origin origin, struct err *err);
 
 /* The address space of the device's address pool. If that pool was removed, the space that it had. NULL: the default one. */
 const char *config_address_space(const struct address_pool_list *pools, const struct device_config *config);

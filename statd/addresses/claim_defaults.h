@@ -14,8 +14,8 @@ bool parameter_follows(const struct parameter_at *at);
 void list_following_parameters(const struct device_config *config, struct strlist *to);
 
 /* Writes the pool's parameters for this device that can change under a running pod. pool may be NULL. */
-int defaults_read(const struct pool *pool, const struct device_config *config,
+[[nodiscard]] int defaults_read(const struct pool *pool, const struct device_config *config,
 	struct device_config *ret, struct err *err);
 /* Gives config those of them that it does not set itself, but for the one with the path `skipped`. */
-int defaults_take(const struct pool *pool, const char *skipped, struct device_config *config,
-	struct err *err);
+[[nodiscard]] int defaults_take(const struct pool *pool, const char *skipped,
+	struct device_config *config, struct err *err);

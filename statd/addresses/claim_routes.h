@@ -51,7 +51,7 @@ bool config_ignores_gateway(const struct device_config *config, const char *gate
 	"default-route: \"%s\" is in no subnet of the interface. Correct the gateway in the annotation, and create the pod again."
 /* Refuses a gateway of the annotation that the link cannot reach, and a route with viaRouter that has got no gateway.
  * source: of the device's addresses, for the message. */
-int config_check_routers(
+[[nodiscard]] int config_check_routers(
 	const struct device_config *config, const char *source, struct err *err);
 
 /* Whether the device has an address of a range whose subnet the pool no longer has. It then keeps its routes of that family. */

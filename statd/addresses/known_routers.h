@@ -44,8 +44,10 @@ void known_routers_keep(struct known_routers *list, const struct node_config_spe
 /* Returns a new array, or NULL for an empty list. */
 json_t *known_routers_encode(const struct known_routers *list);
 /* Adds those of such an array that the list lacks. array may be NULL. A failure adds nothing. */
-int known_routers_decode(struct known_routers *list, const json_t *array, struct err *err);
+[[nodiscard]] int known_routers_decode(
+	struct known_routers *list, const json_t *array, struct err *err);
 
 /* The same for the file. A missing file is no failure. */
-int known_routers_load(struct known_routers *list, int dir_fd, struct err *err);
-int known_routers_save(const struct known_routers *list, int dir_fd, struct err *err);
+[[nodiscard]] int known_routers_load(struct known_routers *list, int dir_fd, struct err *err);
+[[nodiscard]] int known_routers_save(
+	const struct known_routers *list, int dir_fd, struct err *err);

@@ -15,7 +15,7 @@
 #define MAX_LABEL 63
 #define MAX_TEXT  253
 
-static int check_entry(const void *rec, struct err *err)
+[[nodiscard]] static int check_entry(const void *rec, struct err *err)
 {
 	const struct remembered_entry *entry = rec;
 

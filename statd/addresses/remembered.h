@@ -37,12 +37,13 @@ void remembered_fini(struct remembered *m);
 #define cleanup_remembered __attribute__((cleanup(remembered_fini)))
 
 /* Both fill an empty list, and leave it empty if they fail. A missing file is no failure. */
-int remembered_parse(struct remembered *m, const char *text, size_t len, struct err *err);
-int remembered_load(struct remembered *m, int dir_fd, struct err *err);
+[[nodiscard]] int remembered_parse(
+	struct remembered *m, const char *text, size_t len, struct err *err);
+[[nodiscard]] int remembered_load(struct remembered *m, int dir_fd, struct err *err);
 /* The caller frees the text. */
 char *remembered_format(const struct remembered *m);
 /* Replaces the file if the list has changed, and returns when it is on the disk. */
-int remembered_save(struct remembered *m, int dir_fd, struct err *err);
+[[nodiscard]] int remembered_save(struct remembered *m, int dir_fd, struct err *err);
 
 /* Appends the entries for a command's row. */
 void remembered_add_row(struct remembered *to, const struct alloc_row *row, bool is_transient);

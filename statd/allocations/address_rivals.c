@@ -70,8 +70,8 @@ const struct alloc_row *row_find_rival(
 }
 
 /* The other device's claim may be another tenant's, so only the device is named. */
-static int check_unique(const struct statd *s, const struct alloc_row *row, const char *address,
-	struct err *err)
+[[nodiscard]] static int check_unique(const struct statd *s, const struct alloc_row *row,
+	const char *address, struct err *err)
 {
 	const struct alloc_row *rival = row_find_rival(s, row, address);
 	cleanup_free char *source = row_address_source(s, row);

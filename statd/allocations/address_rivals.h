@@ -13,7 +13,7 @@ const struct alloc_row *row_find_rival(
 	const struct statd *s, const struct alloc_row *row, const char *address);
 /* Adds what a plugin or a DHCP server has given to a copy of a row. ERR_BUSY: another device has one of the addresses;
  * the next try may get another one. */
-int row_learn(const struct statd *s, struct alloc_row *row, const struct address_result *result,
-	enum address_origin origin, struct err *err);
+[[nodiscard]] int row_learn(const struct statd *s, struct alloc_row *row,
+	const struct address_result *result, enum address_origin origin, struct err *err);
 /* Only stores a copy of the answer. The next description of the link uses it. */
 void row_set_offer(struct alloc_row *row, const struct address_result *offer);

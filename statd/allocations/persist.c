@@ -26,7 +26,8 @@ static void collect_rows(const struct statd *s, const char *claim_uid, struct cl
 		LIST_ADD(&ret->monitors, *monitor_row_of(at));
 }
 
-static int write_or_remove(struct statd *s, struct claim_record *record, struct err *err)
+[[nodiscard]] static int write_or_remove(
+	struct statd *s, struct claim_record *record, struct err *err)
 {
 	const struct claim_ref *due = status_queue_due(&s->status, record->uid);
 

@@ -7,12 +7,12 @@
 
 /* Writes the claim's record from its rows and from whether its status is due. Deletes the record
  * of a claim that holds nothing. After a failure that is repeated until it succeeds. */
-int record_write(struct statd *s, const char *claim_uid, struct err *err);
+[[nodiscard]] int record_write(struct statd *s, const char *claim_uid, struct err *err);
 /* The same, for a change that has happened anyway: a failure is only logged. */
 void record_write_or_log(struct statd *s, const char *claim_uid);
 
 /* Marks the claim's pods for nrihookd. A pod must be marked before its prepare is answered. */
-int record_mark_pods(struct statd *s, const char *claim_uid, struct err *err);
+[[nodiscard]] int record_mark_pods(struct statd *s, const char *claim_uid, struct err *err);
 /* Removes the pod's mark if it has no row left. */
 void record_check_pod(struct statd *s, const char *pod_uid);
 /* Removes the marks of all pods without rows. */

@@ -318,7 +318,7 @@ static void add_problem_kinds(json_t *data, const struct alloc_row *row)
 }
 
 /* shown: the row that has its interface. */
-static int add_entry(const struct alloc_row *row, const struct alloc_row *shown, const struct alloc_row *working_member,
+[[nodiscard]] static int add_entry(const struct alloc_row *row, const struct alloc_row *shown, const struct alloc_row *working_member,
 	const char *driver_name, int64_t now, json_t *list, struct err *err)
 {
 	const char *planned = row_if_name(shown);
@@ -542,7 +542,7 @@ static const char *request_of(const struct claim *claim, const struct claim_devi
 
 /* Checks the limits of a row: a larger record could not be read back, and a manager would
  * refuse all of its allocations because of one. */
-static int check_restored(const struct claim_device_status *d, const struct claim_data *data,
+[[nodiscard]] static int check_restored(const struct claim_device_status *d, const struct claim_data *data,
 	const char *request, const struct node_config *config, struct err *err)
 {
 	const struct manager_type *manager = manager_type_parse(data->manager);
@@ -563,7 +563,7 @@ static int check_restored(const struct claim_device_status *d, const struct clai
 	return 0;
 }
 
-static int restore_device(const struct claim *claim, const struct claim_device_status *d,
+[[nodiscard]] static int restore_device(const struct claim *claim, const struct claim_device_status *d,
 	const struct node_config *config, struct alloc_row *ret, struct err *err)
 {
 	struct claim_data data = {};

@@ -85,7 +85,7 @@ extern const struct rec_desc rec_claim_data;
 #define CLAIM_DATA_MAX 10240
 
 /* Decodes the object's tree. Parts that only a plan needs are not checked yet. */
-int claim_decode(const json_t *tree, struct claim *ret, struct err *err);
+[[nodiscard]] int claim_decode(const json_t *tree, struct claim *ret, struct err *err);
 
 /* --- preparing ---------------------------------------------------------------------------- */
 
@@ -154,7 +154,7 @@ struct plan_rules {
  * and no other claim may hold the devices. Changes nothing. On failure err names request,
  * device and field, and *ret contains only what it lacks, and stale if the claim's results could be read. The
  * plan borrows from claim. */
-int plan_make(const struct tables *tables, const struct plan_rules *rules,
+[[nodiscard]] int plan_make(const struct tables *tables, const struct plan_rules *rules,
 	const struct claim *claim, const char *uid, struct plan *ret, struct err *err);
 void plan_fini(struct plan *plan);
 
@@ -179,9 +179,9 @@ void plan_result(const struct plan *plan, const struct tables *tables,
 void rows_result(const struct tables *tables, const char *claim_uid, struct claim_prepare_result *ret);
 
 /* Fails if the claim's status has no room for what it is to save of the row. */
-int claim_data_check(const struct alloc_row *row, struct err *err);
+[[nodiscard]] int claim_data_check(const struct alloc_row *row, struct err *err);
 /* Returns the entries of status.devices for these rows as an array that the caller owns. */
-int claim_status_entries(const struct alloc_row *const *rows, size_t n, const char *driver_name,
+[[nodiscard]] int claim_status_entries(const struct alloc_row *const *rows, size_t n, const char *driver_name,
 	int64_t now_ms, json_t **ret, struct err *err);
 
 /* Appends the entries of the devices that the claim only sees, from their rows. An entry for a device

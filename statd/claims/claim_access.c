@@ -8,7 +8,7 @@ static void inherit(struct rec_bool *of_claim, struct rec_bool of_pool)
 }
 
 /* A function that has the driver already needs no permission. */
-static int settle_driver(const struct pool *pool, struct device_config *c,
+[[nodiscard]] static int settle_driver(const struct pool *pool, struct device_config *c,
 	const struct device *device, struct err *err)
 {
 	cleanup_free char *present = packed_text(device->attributes, "driver", "string");

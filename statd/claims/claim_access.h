@@ -9,7 +9,7 @@
 #include "statd/claims/claim.h"
 
 /* Adds the settings of the device's pool, which may be NULL, to item->config. Refuses a driver that it does not allow. */
-int plan_settle_access(const struct pool *pool, struct plan_item *item,
+[[nodiscard]] int plan_settle_access(const struct pool *pool, struct plan_item *item,
 	const struct device *device, struct err *err);
 
 /* NULL: its containers get nothing but the metadata file. The caller owns it. */

@@ -28,7 +28,7 @@ int plan_item_error(const struct plan_item *item, struct err *err)
 
 /* --- results ------------------------------------------------------------------------------ */
 
-static int check_list(const json_t *list, size_t max, const char *what, struct err *err)
+[[nodiscard]] static int check_list(const json_t *list, size_t max, const char *what, struct err *err)
 {
 	if (!list || json_is_null(list))
 		return 0;
@@ -51,7 +51,7 @@ int allocation_check_result(
 	return 0;
 }
 
-static int decode_result(struct plan *plan, const struct plan_rules *rules, const json_t *node,
+[[nodiscard]] static int decode_result(struct plan *plan, const struct plan_rules *rules, const json_t *node,
 	size_t index, struct err *err)
 {
 	cleanup_free char *root = xasprintf("status.allocation.devices.results[%zu]", index);
@@ -76,7 +76,7 @@ static int decode_result(struct plan *plan, const struct plan_rules *rules, cons
 
 /* A kubelet that knows skipNodeOperations calls neither method if both are skipped, and one that does not know it
  * calls both. If only the unprepare is skipped, and for all devices, nobody would ever give them back. */
-static int check_unprepare(const struct plan *plan, struct err *err)
+[[nodiscard]] static int check_unprepare(const struct plan *plan, struct err *err)
 {
 	for (size_t i = 0; i < plan->n_items; i++) {
 		const struct strlist *skipped = &plan->results[i].skipped;
@@ -205,7 +205,7 @@ bool config_applies(const struct claim_config *c, const char *request)
 
 /* Adds the position of the configuration, and the first device to which it applies, to an
  * error. */
-static int at_config(const struct plan *plan, const struct own_config *own, struct err *err)
+[[nodiscard]] static int at_config(const struct plan *plan, const struct own_config *own, struct err *err)
 {
 	(void)err_locate(err, "status.allocation.devices.config[%zu]%s", own->index,
 		str_equal(own->config.source, "FromClass") ? " (of the DeviceClass)" : "");
@@ -215,7 +215,7 @@ static int at_config(const struct plan *plan, const struct own_config *own, stru
 	return -1;
 }
 
-static int decode_parameters(
+[[nodiscard]] static int decode_parameters(
 	struct plan *plan, const struct plan_rules *rules, struct own_config *own, struct err *err)
 {
 	const json_t *parameters = own->config.opaque->parameters;
@@ -233,7 +233,7 @@ static int decode_parameters(
 	return -1;
 }
 
-static int decode_config(struct plan *plan, const struct plan_rules *rules, const json_t *node,
+[[nodiscard]] static int decode_config(struct plan *plan, const struct plan_rules *rules, const json_t *node,
 	size_t index, struct own_configs *configs, struct err *err)
 {
 	cleanup_free char *root = xasprintf("status.allocation.devices.config[%zu]", index);
@@ -275,7 +275,7 @@ static bool is_of_class(const struct own_config *own)
 
 /* Completes an error about a field for which this configuration and an earlier one have different
  * values. */
-static int name_both(
+[[nodiscard]] static int name_both(
 	const struct own_configs *configs, const struct own_config *own, const char *request, struct err *err)
 {
 	const struct own_config *other = configs->v;
@@ -292,7 +292,7 @@ static int name_both(
 }
 
 /* Merges what the class says, or what the claim says, into *ret. */
-static int merge_source(const struct own_configs *configs, bool of_class, const char *request,
+[[nodiscard]] static int merge_source(const struct own_configs *configs, bool of_class, const char *request,
 	struct device_config *ret, struct err *err)
 {
 	struct device_config merged = {};
@@ -329,7 +329,7 @@ const char *own_configs_pool(const struct own_configs *configs, const char *requ
 }
 
 /* Fields of different configurations may exclude each other, or be too many. */
-static int check_merged(const struct device_config *config, struct err *err)
+[[nodiscard]] static int check_merged(const struct device_config *config, struct err *err)
 {
 	struct device_config again = {};
 	json_auto_t *tree = rec_encode(&rec_device_config, config);

@@ -98,7 +98,7 @@ static void find_members(
 }
 
 /* For a bond with a fixed MAC address, or whose members get that of the first. */
-static int check_ports(const struct members *m, struct err *err)
+[[nodiscard]] static int check_ports(const struct members *m, struct err *err)
 {
 	for (size_t i = 0; i < m->n; i++)
 		for (size_t k = 0; m->ports[i] && k < i; k++)
@@ -167,7 +167,7 @@ static void settle_standby(const struct members *m)
 		m->items[i]->config.bond->all_active = (struct rec_int){1, true};
 }
 
-static int settle_bond(const struct members *m, struct err *err)
+[[nodiscard]] static int settle_bond(const struct members *m, struct err *err)
 {
 	const struct device_config *first = &m->items[0]->config;
 

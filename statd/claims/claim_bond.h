@@ -13,16 +13,17 @@
 bool bond_is_same(const struct device_config *a, const struct device_config *b);
 
 /* Refuses two members that describe their bond differently. other_name: the device that has other. */
-int bond_check_pair(const struct device_config *config, const struct device_config *other,
-	const char *other_name, struct err *err);
+[[nodiscard]] int bond_check_pair(const struct device_config *config,
+	const struct device_config *other, const char *other_name, struct err *err);
 /* Fills err for a bond with one member. Returns -1. */
-int bond_refuse_single(const struct device_config *config, struct err *err);
+[[nodiscard]] int bond_refuse_single(const struct device_config *config, struct err *err);
 
 /* A bond is prepared as a whole. Adds the prepared members of a bond to plan->stale if one of them is
  * missing, or if the parameters of an item that is to be set up make it another one. */
 void plan_drop_changed_bonds(struct plan *plan);
 /* The last step of a plan: checks the members of each new bond together, and gives each its parameters. */
-int plan_settle_bonds(struct plan *plan, const struct tables *tables, struct err *err);
+[[nodiscard]] int plan_settle_bonds(
+	struct plan *plan, const struct tables *tables, struct err *err);
 
 /* Iterates over the rows of the bond that this row is a member of; at: the last one, or NULL. */
 const struct table_row *bond_next_row(const struct tables *tables,

@@ -57,12 +57,12 @@ struct metadata {
 	json_t *annotations, *unread[10];
 };
 
-static int check_namespace(const char *text, struct err *err)
+[[nodiscard]] static int check_namespace(const char *text, struct err *err)
 {
 	return *text ? check_dns_label(text, err) : 0;
 }
 
-static int check_metadata(const void *rec, struct err *err)
+[[nodiscard]] static int check_metadata(const void *rec, struct err *err)
 {
 	const struct metadata *m = rec;
 
@@ -116,7 +116,8 @@ struct request {
 };
 
 /* Checks a text that Go reads as unset if it is empty. names: "A or B". */
-static int check_one_of(const char *text, const char *const *names, size_t n, struct err *err)
+[[nodiscard]] static int check_one_of(
+	const char *text, const char *const *names, size_t n, struct err *err)
 {
 	cleanup_buf struct buf all = BUF_INIT;
 
@@ -128,24 +129,24 @@ static int check_one_of(const char *text, const char *const *names, size_t n, st
 	return err_set(err, ERR_INVALID, "must be %s", all.data);
 }
 
-static int check_mode(const char *text, struct err *err)
+[[nodiscard]] static int check_mode(const char *text, struct err *err)
 {
 	return check_one_of(text, (const char *const[]){"ExactCount", "All"}, 2, err);
 }
 
-static int check_operator(const char *text, struct err *err)
+[[nodiscard]] static int check_operator(const char *text, struct err *err)
 {
 	return check_one_of(text, (const char *const[]){"Equal", "Exists"}, 2, err);
 }
 
-static int check_effect(const char *text, struct err *err)
+[[nodiscard]] static int check_effect(const char *text, struct err *err)
 {
 	return check_one_of(
 		text, (const char *const[]){"NoSchedule", "NoExecute", "None"}, 3, err);
 }
 
 /* FullyQualifiedName */
-static int check_attribute(const char *text, struct err *err)
+[[nodiscard]] static int check_attribute(const char *text, struct err *err)
 {
 	const char *slash = strchr(text, '/');
 
@@ -166,7 +167,7 @@ static RECORD(rec_derived, struct expression, "a derived attribute", NULL,
 	REC_STR(struct expression, name, "name", REC_REQUIRED, 0, check_attribute, ""),
 	REC_STR(struct expression, text, "expression", REC_REQUIRED, MAX_TEXT, NULL, ""));
 
-static int check_toleration(const void *rec, struct err *err)
+[[nodiscard]] static int check_toleration(const void *rec, struct err *err)
 {
 	const struct toleration *t = rec;
 
@@ -184,7 +185,7 @@ static RECORD(rec_toleration, struct toleration, "a toleration", check_toleratio
 	REC_INT(struct toleration, seconds, "tolerationSeconds", REC_OPTIONAL, INT64_MIN,
 		INT64_MAX, ""));
 
-static int check_capacity(const void *rec, struct err *err)
+[[nodiscard]] static int check_capacity(const void *rec, struct err *err)
 {
 	const struct capacity *c = rec;
 	struct quantity value;
@@ -198,7 +199,7 @@ static int check_capacity(const void *rec, struct err *err)
 static RECORD(rec_capacity, struct capacity, "capacity", check_capacity, "CapacityRequirements",
 	REC_STRMAP(struct capacity, requests, "requests", REC_NUMERIC, 0, NULL, ""));
 
-static int check_count(const void *rec, struct err *err)
+[[nodiscard]] static int check_count(const void *rec, struct err *err)
 {
 	const struct request *r = rec;
 
@@ -234,7 +235,8 @@ static RECORD(rec_exactly, struct request, "exactly", check_count, "ExactDeviceR
 static RECORD(rec_alternative, struct request, "an alternative", check_count,
 	"DeviceSubRequest", NAME_FIELD, DEVICE_FIELDS(REC_REQUIRED));
 
-static int check_unique(const struct request *v, size_t n, const char *list, struct err *err)
+[[nodiscard]] static int check_unique(
+	const struct request *v, size_t n, const char *list, struct err *err)
 {
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < i; k++)
@@ -245,7 +247,7 @@ static int check_unique(const struct request *v, size_t n, const char *list, str
 	return 0;
 }
 
-static int check_request(const void *rec, struct err *err)
+[[nodiscard]] static int check_request(const void *rec, struct err *err)
 {
 	const struct request *r = rec;
 
@@ -274,7 +276,7 @@ struct constraint {
 	char *match, *distinct;
 };
 
-static int check_constraint(const void *rec, struct err *err)
+[[nodiscard]] static int check_constraint(const void *rec, struct err *err)
 {
 	const struct constraint *c = rec;
 
@@ -329,7 +331,7 @@ struct level {
 		&rec_metadata, "")
 #define SPEC_FIELD REC_OBJECT(struct level, below, "spec", REC_OPTIONAL, "")
 
-static int check_version(const char *text, struct err *err)
+[[nodiscard]] static int check_version(const char *text, struct err *err)
 {
 	if (strcmp(text, GROUP "/v1beta1") == 0 || strcmp(text, GROUP "/v1beta2") == 0)
 		return 0;

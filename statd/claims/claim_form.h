@@ -24,5 +24,5 @@ bool claim_form_applies(const struct manifest_object *object);
 
 /* path: of the object in its file, "" or "items[0].". Adds each mistake to those of doc, if it
  * collects them; err has the last one. */
-int claim_form_check(const struct doc *doc, const char *path,
+[[nodiscard]] int claim_form_check(const struct doc *doc, const char *path,
 	const struct claim_form_rules *rules, struct err *err);

@@ -25,7 +25,7 @@ extern const struct rec_desc rec_claim_result, rec_claim_config;
 
 /* Encodes the part of a row that is saved in the claim's status. ERR_INVALID if it is larger
  * than the API allows. */
-int claim_data_encode(const struct alloc_row *row, json_t **ret, struct err *err);
+[[nodiscard]] int claim_data_encode(const struct alloc_row *row, json_t **ret, struct err *err);
 
 /* The pod's name for the claim; NULL if it was not created from a template. */
 const char *claim_pod_claim_name(const struct claim *claim);
@@ -94,26 +94,26 @@ struct own_configs {
 };
 
 /* Adds request and device to an error about a result. Returns -1. */
-int plan_item_error(const struct plan_item *item, struct err *err);
+[[nodiscard]] int plan_item_error(const struct plan_item *item, struct err *err);
 
 /* Whether it has parameters for this request. */
 bool config_applies(const struct claim_config *c, const char *request);
 /* Whether the claim has requests of these names. */
-int allocation_check_requests(
+[[nodiscard]] int allocation_check_requests(
 	const struct claim *claim, const struct strlist *requests, struct err *err);
 /* Whether this driver can prepare the result, as far as its own fields say. */
-int allocation_check_result(
+[[nodiscard]] int allocation_check_result(
 	const struct plan_rules *rules, const struct claim_result *r, struct err *err);
 
 /* Creates the plan's results, and its items with only the result set. */
-int allocation_read_results(struct plan *plan, const struct plan_rules *rules, struct err *err);
+[[nodiscard]] int allocation_read_results(struct plan *plan, const struct plan_rules *rules, struct err *err);
 /* Call it after allocation_read_results(). ret must be zeroed; always call own_configs_fini()
  * afterwards. */
-int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
+[[nodiscard]] int allocation_read_configs(struct plan *plan, const struct plan_rules *rules,
 	struct own_configs *ret, struct err *err);
 /* Merges the parameters that apply to the item into its config, where the pod's annotation may have set some. pool: whose
  * parameters are the defaults, or NULL. */
-int own_configs_merge(const struct own_configs *configs, const struct pool *pool, struct plan_item *item, struct err *err);
+[[nodiscard]] int own_configs_merge(const struct own_configs *configs, const struct pool *pool, struct plan_item *item, struct err *err);
 /* Merges only what the administrator has written, in the class and the pool, into *ret. */
 void own_configs_given(const struct own_configs *configs, const struct pool *pool, const char *request, struct device_config *ret);
 /* The parameter pool of the request's class, or else that of the claim; NULL if neither has it. */
@@ -125,7 +125,7 @@ void own_configs_fini(struct own_configs *configs);
 /* Adds the main paths of what the claim, and not its class, sets for this request. */
 void own_configs_list(const struct own_configs *configs, const char *request, struct strlist *to);
 /* Holds the merged parameters of the item against the limits of the pool, and sets item->own_parameters. */
-int plan_check_limits(const struct pool *pool, const char *namespace, const struct own_configs *configs,
+[[nodiscard]] int plan_check_limits(const struct pool *pool, const char *namespace, const struct own_configs *configs,
 	struct plan_item *item, struct err *err);
 
 /* --- claim_monitor.c ---------------------------------------------------------------------- */
@@ -138,19 +138,19 @@ void plan_add_monitor(struct plan *plan, const struct claim_result *result);
 /* Whether the claim sees something that it did not see before. */
 bool plan_has_new_monitor(const struct plan *plan, const struct tables *tables);
 /* Completes the plan's monitors from the inventory. */
-int plan_find_monitored(const struct plan *plan, const struct tables *tables, struct err *err);
+[[nodiscard]] int plan_find_monitored(const struct plan *plan, const struct tables *tables, struct err *err);
 /* The monitored request for which these parameters of a claim are, if they are for no device that is held: they would
  * have no effect. NULL: none. */
 const char *config_only_monitors(
 	const struct claim_config *config, const struct strlist *held, const struct strlist *monitored);
 #define ONLY_MONITORS                                                                                      \
 	"request %s has adminAccess: it sees its device and changes nothing, so these parameters have no effect: remove them"
-int plan_check_monitor_configs(const struct plan *plan, const struct own_configs *configs, struct err *err);
+[[nodiscard]] int plan_check_monitor_configs(const struct plan *plan, const struct own_configs *configs, struct err *err);
 
 /* --- claim_multus.c ----------------------------------------------------------------------- */
 
 /* Sets item->multus if Multus attaches the devices of the pool. Refuses what only netclaim's
  * attach can do then. */
-int plan_find_multus(const struct pool *pool, struct plan_item *item, const struct device *device, struct err *err);
+[[nodiscard]] int plan_find_multus(const struct pool *pool, struct plan_item *item, const struct device *device, struct err *err);
 /* Refuses devices that one version of Multus cannot tell apart in a claim. */
-int plan_check_multus(const struct plan *plan, struct err *err);
+[[nodiscard]] int plan_check_multus(const struct plan *plan, struct err *err);

@@ -178,13 +178,13 @@ static void put_device(struct buf *to, const json_t *entry)
 
 /* --- the claim ---------------------------------------------------------------------------- */
 
-static int broken(struct err *err)
+[[nodiscard]] static int broken(struct err *err)
 {
 	return err_set(err, ERR_INVALID,
 		"the API server's answer is not a ResourceClaim in binary form");
 }
 
-static int splice_status(struct bytes status, const struct splice_owner *owner, const json_t *devices,
+[[nodiscard]] static int splice_status(struct bytes status, const struct splice_owner *owner, const json_t *devices,
 	struct buf *ret, struct err *err)
 {
 	struct field f;
@@ -203,7 +203,7 @@ static int splice_status(struct bytes status, const struct splice_owner *owner, 
 }
 
 /* Appends the message, with this value in place of its field with this tag. */
-static int replace_field(
+[[nodiscard]] static int replace_field(
 	struct bytes message, uint32_t tag, const struct buf *value, struct buf *ret, struct err *err)
 {
 	struct field f;
@@ -218,7 +218,7 @@ static int replace_field(
 	return 0;
 }
 
-static int splice_claim(struct bytes claim, const char *uid, const struct splice_owner *owner,
+[[nodiscard]] static int splice_claim(struct bytes claim, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err)
 {
 	cleanup_buf struct buf status = BUF_INIT;

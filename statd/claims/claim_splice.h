@@ -21,5 +21,5 @@ struct splice_owner {
 /* object is a ResourceClaim as the server sent it. Writes it to ret, which is empty, with
  * `devices` (in the form of JSON) in place of all entries of the owner in status.devices.
  * ERR_CONFLICT if the UID differs; ERR_INVALID if it is not such an object. */
-int claim_splice(const void *object, size_t len, const char *uid, const struct splice_owner *owner,
+[[nodiscard]] int claim_splice(const void *object, size_t len, const char *uid, const struct splice_owner *owner,
 	const json_t *devices, struct buf *ret, struct err *err);

@@ -67,7 +67,7 @@ static void advise(const json_t *object, struct err *err)
 /* --- forms -------------------------------------------------------------------------------------------------------- */
 
 /* Returns 1 if the record has unknown fields, and decodes the others. */
-static int decode(const struct rec_desc *desc, const json_t *object, void *ret, struct err *err)
+[[nodiscard]] static int decode(const struct rec_desc *desc, const json_t *object, void *ret, struct err *err)
 {
 	struct err unknown;
 
@@ -79,7 +79,7 @@ static int decode(const struct rec_desc *desc, const json_t *object, void *ret, 
 	return 1;
 }
 
-static int read_link_config(const json_t *object, struct device_config *ret, struct err *err)
+[[nodiscard]] static int read_link_config(const json_t *object, struct device_config *ret, struct err *err)
 {
 	const int r = decode(&rec_parameters, object, ret, err);
 
@@ -107,7 +107,7 @@ static const struct rec_field vf_config_fields[] = {
 		"the port of the virtual function"),
 };
 
-static int check_vf_config(const void *rec, struct err *err)
+[[nodiscard]] static int check_vf_config(const void *rec, struct err *err)
 {
 	const struct vf_config *c = rec;
 
@@ -119,7 +119,7 @@ static int check_vf_config(const void *rec, struct err *err)
 static REC_DESC(rec_vf_config, struct vf_config, "VfConfig", vf_config_fields, check_vf_config,
 	"parameters for dra-driver-sriov");
 
-static int read_vf_config(const json_t *object, struct device_config *ret, struct err *err)
+[[nodiscard]] static int read_vf_config(const json_t *object, struct device_config *ret, struct err *err)
 {
 	struct vf_config c = {};
 	const int r = decode(&rec_vf_config, object, &c, err);
@@ -169,7 +169,7 @@ static json_t *without_form(const json_t *object)
 	return rest;
 }
 
-static int read_fields(
+[[nodiscard]] static int read_fields(
 	const struct form *form, const json_t *fields, struct device_config *ret, struct err *err)
 {
 	const int r = form->read(fields, ret, err);

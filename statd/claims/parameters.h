@@ -19,7 +19,7 @@ const json_t *member_of(const json_t *object, const char *name, size_t len);
 
 /* Fills *ret with the canonical form of the object. Returns 1 if it has unknown fields: err names the first, and
  * *ret has all others. err's path begins with "parameters". */
-int parameters_read(const json_t *object, struct device_config *ret, struct err *err);
+[[nodiscard]] int parameters_read(const json_t *object, struct device_config *ret, struct err *err);
 
 /* Adds what is wrong with each field, and not only with the first one, to the mistakes of source. path is that of the
  * object. It may find nothing where parameters_read() fails, because that checks more. */

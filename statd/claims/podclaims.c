@@ -23,7 +23,7 @@ static const json_t *claim_status(const json_t *pod, const char *name)
 }
 
 /* value is a claim's name; NULL or null if there is none. */
-static int add_claim(const json_t *value, struct strlist *ret, struct err *err)
+[[nodiscard]] static int add_claim(const json_t *value, struct strlist *ret, struct err *err)
 {
 	const char *name = json_string_value(value);
 
@@ -37,7 +37,7 @@ static int add_claim(const json_t *value, struct strlist *ret, struct err *err)
 	return 0;
 }
 
-static int add_entry(
+[[nodiscard]] static int add_entry(
 	const json_t *pod, const json_t *entry, struct strlist *ret, struct err *err)
 {
 	const json_t *direct = json_object_get(entry, "resourceClaimName");
@@ -55,7 +55,7 @@ static int add_entry(
 }
 
 /* Keeps the first of several errors. */
-static int keep_first(int so_far, struct err *err, const struct err *latest)
+[[nodiscard]] static int keep_first(int so_far, struct err *err, const struct err *latest)
 {
 	if (so_far == 0)
 		*err = *latest;

@@ -16,4 +16,4 @@
  *
  * Returns -1 if an entry is invalid. Then err describes the first such entry, and ret has the
  * claims of all other entries. */
-int podclaims_names(const json_t *pod, struct strlist *ret, struct err *err);
+[[nodiscard]] int podclaims_names(const json_t *pod, struct strlist *ret, struct err *err);

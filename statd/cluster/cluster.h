@@ -64,7 +64,7 @@ struct cluster {
 
 /* The privileged phase: determines how to connect to the API server, if the options require
  * one. ERR_INVALID if they do and none is configured. options and config are borrowed. */
-int cluster_open(struct cluster *c, const struct statd_options *options,
+[[nodiscard]] int cluster_open(struct cluster *c, const struct statd_options *options,
 	struct node_config *config, struct err *err);
 /* Reads what statd needs before it can start, and retries until it succeeds. */
 void cluster_begin(struct cluster *c, uv_loop_t *loop, int state_fd,

@@ -61,7 +61,7 @@ static json_t *saved_in_status(const struct config_object *o)
 	return make_saved(o, spec, json_integer_value(json_object_get(last_good, "generation")), json_object());
 }
 
-static int read_saved(const struct config_object *o, json_t **ret, struct err *err)
+[[nodiscard]] static int read_saved(const struct config_object *o, json_t **ret, struct err *err)
 {
 	cleanup_close int fd =
 		openat(o->state_fd, SAVED_FILE, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK);
@@ -86,7 +86,7 @@ static void disable_managers(const json_t *saved)
 /* --- accepting and refusing --------------------------------------------------------------- */
 
 /* Passes a configuration on, and saves it. Changes nothing if it is invalid. */
-static int use(struct config_object *o, const json_t *object, const json_t *saved, struct err *err)
+[[nodiscard]] static int use(struct config_object *o, const json_t *object, const json_t *saved, struct err *err)
 {
 	struct node_config config;
 	cleanup_free char *spec = NULL;
@@ -311,7 +311,7 @@ static void take_object(struct config_object *o, const json_t *object)
 }
 
 /* The node's configuration was deleted, and that is saved, too. */
-static int use_without_managers(struct config_object *o, struct err *err)
+[[nodiscard]] static int use_without_managers(struct config_object *o, struct err *err)
 {
 	json_auto_t *saved = NULL, *long_form = NULL;
 

@@ -109,7 +109,7 @@ static void remove_temporary_files(int dir_fd)
 			(void)unlinkat(dir_fd, names.v[i], 0);
 }
 
-static int save_token(struct token_renewal *r, struct err *err)
+[[nodiscard]] static int save_token(struct token_renewal *r, struct err *err)
 {
 	cleanup_close int dir_fd = open(r->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
@@ -157,7 +157,8 @@ static void renewal_failed(struct token_renewal *r, const struct err *err)
 }
 
 /* A token that cannot be saved is used all the same. */
-static int accept_token(struct token_renewal *r, const char *token, struct err *err)
+[[nodiscard]] static int accept_token(
+	struct token_renewal *r, const char *token, struct err *err)
 {
 	cleanup_token_claims struct token_claims claims = {};
 

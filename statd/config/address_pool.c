@@ -97,7 +97,7 @@ char *address_range_at(const struct address_range *r, uint64_t n)
 	return rest.n ? xasprintf("%s%s", ip_format(rest.v[0].first, text), strchr(r->subnet->text, '/')) : NULL;
 }
 
-static int check_one_range_each(const struct address_pool *pool, struct err *err)
+[[nodiscard]] static int check_one_range_each(const struct address_pool *pool, struct err *err)
 {
 	LIST_FOR_EACH (const struct address_range, range, &pool->ranges)
 		if (range->stateful_set && find_reserved(pool, range->stateful_set, rec_ip_is_v6(range->subnet)) != range)
@@ -109,7 +109,7 @@ static int check_one_range_each(const struct address_pool *pool, struct err *err
 
 /* --- records ------------------------------------------------------------------------------ */
 
-static int check_dhcp(const void *rec, struct err *err)
+[[nodiscard]] static int check_dhcp(const void *rec, struct err *err)
 {
 	const struct pool_dhcp *dhcp = rec;
 
@@ -156,7 +156,7 @@ char *address_pool_plugin(const struct address_pool *pool)
 }
 
 /* The plugin's type becomes a file's name, and the pool's name may become one in the plugin. */
-static int check_plugin(const struct address_pool *pool, struct err *err)
+[[nodiscard]] static int check_plugin(const struct address_pool *pool, struct err *err)
 {
 	cleanup_free char *type = address_pool_plugin(pool);
 
@@ -170,7 +170,7 @@ static int check_plugin(const struct address_pool *pool, struct err *err)
 	return 0;
 }
 
-static int check_pool(const void *rec, struct err *err)
+[[nodiscard]] static int check_pool(const void *rec, struct err *err)
 {
 	const struct address_pool *pool = rec;
 	const bool has_ranges = address_pool_has_ranges(pool);

@@ -17,9 +17,9 @@ const struct address_pool *address_pool_find(const struct address_pool_list *poo
 struct title address_pool_title(const struct address_pool *pool);
 
 /* Fails with the reason if no claim may use this valid pool. */
-int address_pool_check_safe(const struct address_pool *pool, struct err *err);
+[[nodiscard]] int address_pool_check_safe(const struct address_pool *pool, struct err *err);
 /* Fails with ERR_BUSY if the operator has no addresses of a family for this node. */
-int address_pool_check_part(const struct address_pool *pool, struct err *err);
+[[nodiscard]] int address_pool_check_part(const struct address_pool *pool, struct err *err);
 /* The name of its plugin, the caller's; NULL: it has none. */
 char *address_pool_plugin(const struct address_pool *pool);
 

@@ -60,7 +60,7 @@ static RECORD(rec_multus_annotation_value, struct multus_annotation_value, "mult
 	REC_BOOL(struct multus_annotation_value, beside_multus, "besideMultus", REC_OPTIONAL,
 		"Whether Multus is still installed. The default is `false`."));
 
-static int check_cluster_subnet(const char *text, struct err *err)
+[[nodiscard]] static int check_cluster_subnet(const char *text, struct err *err)
 {
 	if (check_ip_subnet(text, err) < 0)
 		return -1;
@@ -144,14 +144,14 @@ struct object {
 	struct node_config_spec *spec;
 };
 
-static int check_api_version(const char *text, struct err *err)
+[[nodiscard]] static int check_api_version(const char *text, struct err *err)
 {
 	if (strcmp(text, CONFIG_API_VERSION) == 0)
 		return 0;
 	return err_set(err, ERR_INVALID, "must be %s", CONFIG_API_VERSION);
 }
 
-static int check_kind(const char *text, struct err *err)
+[[nodiscard]] static int check_kind(const char *text, struct err *err)
 {
 	if (strcmp(text, CONFIG_KIND) == 0)
 		return 0;
@@ -318,7 +318,7 @@ static const struct mention *find_repeated(struct mentions *m, const struct ment
 }
 
 /* pools: whose mentions they are, to be named; or NULL. */
-static int refuse_repeated(const struct source *src, struct mentions *m, const char *what,
+[[nodiscard]] static int refuse_repeated(const struct source *src, struct mentions *m, const char *what,
 	const struct pool_list *pools, struct err *err)
 {
 	const struct mention *first, *again = find_repeated(m, &first);
@@ -338,7 +338,7 @@ static int refuse_repeated(const struct source *src, struct mentions *m, const c
 	return refuse(src, again->path, err, "%s (first at %s)", text.data, place);
 }
 
-static int check_pool_names(
+[[nodiscard]] static int check_pool_names(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
 	cleanup_mentions struct mentions m = {};
@@ -349,7 +349,7 @@ static int check_pool_names(
 	return refuse_repeated(src, &m, "duplicated pool name", NULL, err);
 }
 
-static int check_address_pool_names(
+[[nodiscard]] static int check_address_pool_names(
 	const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
 	cleanup_mentions struct mentions m = {};
@@ -360,7 +360,7 @@ static int check_address_pool_names(
 }
 
 /* The pods of each StatefulSet take their addresses without looking at other nodes. */
-static int check_spaces(const struct source *src, const struct node_config_spec *spec, struct err *err)
+[[nodiscard]] static int check_spaces(const struct source *src, const struct node_config_spec *spec, struct err *err)
 {
 	cleanup_free char *path = NULL;
 	struct err why;
@@ -373,7 +373,7 @@ static int check_spaces(const struct source *src, const struct node_config_spec 
 	return refuse(src, path, err, "%s", why.message);
 }
 
-static int check_reserved_ranges(const struct source *src, const struct address_pool_list *pools, struct err *err)
+[[nodiscard]] static int check_reserved_ranges(const struct source *src, const struct address_pool_list *pools, struct err *err)
 {
 	cleanup_ip_set struct ip_set seen = {};
 
@@ -410,7 +410,7 @@ static void mention_texts(
 
 /* What names one device cannot be in two pools. Every other overlap is settled when it comes up
  * (pool_resolve()). */
-static int check_pool_overlaps(
+[[nodiscard]] static int check_pool_overlaps(
 	const struct source *src, const struct pool_list *pools, struct err *err)
 {
 	cleanup_mentions struct mentions if_names = {}, pci_addrs = {};
@@ -429,7 +429,7 @@ static int check_pool_overlaps(
 	return refuse_repeated(src, &pci_addrs, "pci addr contained in multiple pools", pools, err);
 }
 
-static int check_vf_pool(const struct source *src, const struct pool_list *pools, size_t at, struct err *err)
+[[nodiscard]] static int check_vf_pool(const struct source *src, const struct pool_list *pools, size_t at, struct err *err)
 {
 	cleanup_free char *path = NULL;
 	struct err why;
@@ -440,7 +440,7 @@ static int check_vf_pool(const struct source *src, const struct pool_list *pools
 	return refuse(src, path, err, "%s", why.message);
 }
 
-static int check_limit_pools(const struct source *src, const struct node_config_spec *spec, size_t at, struct err *err)
+[[nodiscard]] static int check_limit_pools(const struct source *src, const struct node_config_spec *spec, size_t at, struct err *err)
 {
 	const struct limits *limits = &spec->pools.pools.v[at].limits;
 
@@ -481,7 +481,7 @@ static void apply_defaults(struct node_config_spec *spec)
 
 /* --- managers' sections ------------------------------------------------------------------- */
 
-static int check_ifaces(const struct source *src, const struct manager_type *manager,
+[[nodiscard]] static int check_ifaces(const struct source *src, const struct manager_type *manager,
 	const json_t *section, struct err *err)
 {
 	cleanup_free char *what = xasprintf("duplicate %s", manager->iface);
@@ -496,7 +496,7 @@ static int check_ifaces(const struct source *src, const struct manager_type *man
 	return refuse_repeated(src, &m, what, NULL, err);
 }
 
-static int fill_sections(const struct source *src, struct node_config *config, struct err *err)
+[[nodiscard]] static int fill_sections(const struct source *src, struct node_config *config, struct err *err)
 {
 	config->sections = json_object();
 	for (size_t i = 0; manager_types[i]; i++) {
@@ -570,7 +570,7 @@ static void doubt_pools(const struct source *src, const struct pool_list *pools,
 
 /* --- the whole ---------------------------------------------------------------------------- */
 
-static int decode_object(const struct source *src, struct node_config *ret, struct err *err)
+[[nodiscard]] static int decode_object(const struct source *src, struct node_config *ret, struct err *err)
 {
 	struct metadata metadata = {};
 	struct object object = {};
@@ -598,7 +598,7 @@ static int decode_object(const struct source *src, struct node_config *ret, stru
 }
 
 /* Decodes the long form, with which it replaces src->root. */
-static int decode_expanded(struct source *src, struct node_config *ret, struct err *err)
+[[nodiscard]] static int decode_expanded(struct source *src, struct node_config *ret, struct err *err)
 {
 	struct network_list networks;
 	json_t *spec, *root;
@@ -623,7 +623,7 @@ static int decode_expanded(struct source *src, struct node_config *ret, struct e
 	return rc;
 }
 
-static int check_relations(const struct source *src, const char *node_name,
+[[nodiscard]] static int check_relations(const struct source *src, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
 	int r = 0;
@@ -753,7 +753,7 @@ static const struct manifest_object *find_named(const struct manifest *m, const 
 	return n == 1 ? found : NULL;
 }
 
-static int open_config(const struct manifest *m, const char *node_name, struct doc **ret, struct err *err)
+[[nodiscard]] static int open_config(const struct manifest *m, const char *node_name, struct doc **ret, struct err *err)
 {
 	static const char *const kinds[] = {CONFIG_KIND, NULL};
 	const struct manifest_object *object;

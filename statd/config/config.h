@@ -69,15 +69,15 @@ struct node_config {
 /* ERR_INVALID for whatever is wrong in it. doc is where root stood in a text, for lines in
  * errors, or NULL; then an error has a network's name in place of its path. node_name: what metadata.name must be; NULL: anything valid. *ret is zeroed
  * before, and after a failure. */
-int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
+[[nodiscard]] int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err);
 /* The same object without the shorthand spec.networks, the caller's; NULL: it is invalid. */
 json_t *config_long_form(const json_t *root);
 /* Parses the configuration in a file, which may have other objects, too. Of several configurations
  * it takes that of node_name, which may be NULL. ERR_NOT_FOUND when there is no such file. */
-int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err);
+[[nodiscard]] int config_read(const char *path, const char *node_name, struct doc **ret, struct err *err);
 /* Decodes the text of such a file. name is for errors. */
-int config_parse(const char *name, const struct buf *text, const char *node_name,
+[[nodiscard]] int config_parse(const char *name, const struct buf *text, const char *node_name,
 	struct node_config *ret, struct err *err);
 void config_fini(struct node_config *config);
 

@@ -42,7 +42,7 @@ void limit_final(const struct limit *limit, struct strlist *ret)
 			parameter_add_main(ret, at.path);
 }
 
-static int check_path(const char *text, struct err *err)
+[[nodiscard]] static int check_path(const char *text, struct err *err)
 {
 	const struct parameter *outer;
 
@@ -71,7 +71,7 @@ bool limit_parse_vlans(const char *text, unsigned *ret_first, unsigned *ret_last
 	return true;
 }
 
-static int check_vlans(const char *text, struct err *err)
+[[nodiscard]] static int check_vlans(const char *text, struct err *err)
 {
 	unsigned first, last;
 
@@ -121,7 +121,7 @@ const struct strlist *limit_list(const struct limit *limit, const char *name)
 	return rec_below(field, limit);
 }
 
-static int check_limit(const void *rec, struct err *err)
+[[nodiscard]] static int check_limit(const void *rec, struct err *err)
 {
 	const struct limit *limit = rec;
 	cleanup_strlist struct strlist allowed = {}, final = {};

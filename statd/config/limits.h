@@ -27,7 +27,7 @@ struct limits {
 };
 
 /* Fails if two entries are for one namespace. */
-int limits_check_unique(const struct limits *limits, struct err *err);
+[[nodiscard]] int limits_check_unique(const struct limits *limits, struct err *err);
 /* The entry for this namespace; NULL: there is none. */
 const struct limit *limits_find(const struct limits *limits, const char *namespace);
 

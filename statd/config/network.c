@@ -26,7 +26,7 @@ const char *const network_type_names[] = {[NETWORK_MACVLAN] = "macvlan",
 	NULL};
 
 /* A network whose ranges have the gateway's family has it in one of their subnets. */
-static int check_gateway_of_ranges(
+[[nodiscard]] static int check_gateway_of_ranges(
 	const json_t *ranges, const char *field, const char *text, struct err *err)
 {
 	const struct ip_prefix gateway = ip_prefix_from(text);
@@ -46,7 +46,7 @@ static int check_gateway_of_ranges(
 			  : 0;
 }
 
-static int check_ranges(const struct network *n, struct err *err)
+[[nodiscard]] static int check_ranges(const struct network *n, struct err *err)
 {
 	json_auto_t *written = rec_encode(&rec_network, n),
 		    *ranges = network_ranges(written, err);
@@ -66,7 +66,7 @@ static int check_ranges(const struct network *n, struct err *err)
 	return check_gateway_of_ranges(ranges, "gateway", n->gateway, err);
 }
 
-static int check_addresses(const struct network *n, struct err *err)
+[[nodiscard]] static int check_addresses(const struct network *n, struct err *err)
 {
 	const struct address_pool *a = &n->addresses;
 	const char *ranges = n->address    ? "address"
@@ -122,7 +122,7 @@ static bool turns_advertisements_off(const struct device_config *c)
 			 : config_interface(c)->source_routing_only.v;
 }
 
-static int check_parameters(const struct network *n, struct err *err)
+[[nodiscard]] static int check_parameters(const struct network *n, struct err *err)
 {
 	static const unsigned kinds[] = {[NETWORK_MACVLAN] = KIND_CHILD,
 		[NETWORK_IPVLAN] = KIND_CHILD,
@@ -191,7 +191,7 @@ char *network_why_not_apart(const struct network_list *networks, const struct ne
 	return NULL;
 }
 
-static int check_functions(const struct network *n, struct err *err)
+[[nodiscard]] static int check_functions(const struct network *n, struct err *err)
 {
 	const char *type = network_type_names[n->type.v];
 	struct vf_range range;
@@ -213,7 +213,7 @@ static int check_functions(const struct network *n, struct err *err)
 	return 0;
 }
 
-static int check_network(const void *rec, struct err *err)
+[[nodiscard]] static int check_network(const void *rec, struct err *err)
 {
 	const struct network *n = rec;
 	const char *type = network_type_names[n->type.v];
@@ -251,7 +251,7 @@ static int check_network(const void *rec, struct err *err)
 	return check_parameters(n, err);
 }
 
-static int check_parent(const char *text, struct err *err)
+[[nodiscard]] static int check_parent(const char *text, struct err *err)
 {
 	struct vf_range range;
 

@@ -41,7 +41,7 @@ static int64_t vlan_of(const struct network *n)
 								  : n->vlan.v;
 }
 
-static int check_pair(const struct network *earlier, const struct network *n,
+[[nodiscard]] static int check_pair(const struct network *earlier, const struct network *n,
 	const struct address_pool_list *pools, const char **field, struct err *err)
 {
 	const bool has_same_link = str_equal(earlier->parent, n->parent) &&

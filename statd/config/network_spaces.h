@@ -7,7 +7,7 @@
 
 /* Refuses two such networks with a common subnet if they are on one link, or if both have hostAccess. *at is then the
  * index of the later one, and *field the name of its field. */
-int networks_check_spaces(const struct network_list *networks,
+[[nodiscard]] int networks_check_spaces(const struct network_list *networks,
 	const struct address_pool_list *pools, size_t *at, const char **field, struct err *err);
 /* An earlier network that has a common subnet with network `at` in another space, and whose parent may be the same
  * interface under another spelling, which only a node can tell. NULL: there is none. */

@@ -57,7 +57,7 @@ struct network_list {
 /* The long form of a spec from which these networks were decoded; the caller's. It shares nodes with
  * spec, so their lines remain known. Mistakes are reported as rec_decode() does, at their network.
  * source may be NULL. */
-int networks_expand(const json_t *spec, const struct network_list *networks,
+[[nodiscard]] int networks_expand(const json_t *spec, const struct network_list *networks,
 	const struct rec_source *source, json_t **ret, struct err *err);
 
 /* Sets is_network in the pools and address pools of the long form that stand for these networks. */

@@ -24,13 +24,13 @@
 #define POOL_MAX_TEXTS 4096 /* of one list: as many as a manager may have devices */
 #define MEMLOCK_DEFAULT (8 << 20) /* MLOCK_LIMIT, linux/resource.h */
 
-static int check_not_empty(const char *text, struct err *err)
+[[nodiscard]] static int check_not_empty(const char *text, struct err *err)
 {
 	return *text ? 0 : err_set(err, ERR_INVALID, "must not be empty");
 }
 
 /* A name may have a '#', and an address cannot. */
-static int check_pf_pattern(const char *text, struct err *err)
+[[nodiscard]] static int check_pf_pattern(const char *text, struct err *err)
 {
 	cleanup_free char *port = xmemdup0(text, strchr(text, ':') ? strcspn(text, "#") : strlen(text));
 
@@ -76,7 +76,7 @@ REC_DESC(rec_pool_filter, struct pool_filter, "a filter", pool_filter_fields, NU
 static const char *const pool_attach_names[] = {
 	[POOL_ATTACH_NETCLAIM] = "netclaim", [POOL_ATTACH_MULTUS] = "multus", NULL};
 
-static int check_offer(const char *text, struct err *err)
+[[nodiscard]] static int check_offer(const char *text, struct err *err)
 {
 	if (strcmp(text, POOL_VIRTUAL) == 0 || strcmp(text, POOL_PHYSICAL) == 0 || strcmp(text, POOL_INFINIBAND) == 0 ||
 		strcmp(text, POOL_NICS) == 0)
@@ -84,13 +84,13 @@ static int check_offer(const char *text, struct err *err)
 	return err_set(err, ERR_INVALID, "must be " POOL_VIRTUAL " or " POOL_PHYSICAL " or " POOL_INFINIBAND " or " POOL_NICS);
 }
 
-static int check_driver(const char *text, struct err *err)
+[[nodiscard]] static int check_driver(const char *text, struct err *err)
 {
 	return strcmp(text, DRIVER_VFIO) == 0 ? 0 : err_set(err, ERR_INVALID, "must be " DRIVER_VFIO);
 }
 
 /* Less than the kernel's default is a mistake, like "64m" for "64Mi". */
-static int parse_memlock(const char *text, int64_t *ret, struct err *err)
+[[nodiscard]] static int parse_memlock(const char *text, int64_t *ret, struct err *err)
 {
 	struct quantity bytes = {.whole = MEMLOCK_UNLIMITED};
 
@@ -160,7 +160,7 @@ static const struct rec_field pool_fields[] = {
 };
 
 /* A claim may add what they lack, so only their spellings are checked here. */
-static int check_parameters(const struct pool *pool, struct err *err)
+[[nodiscard]] static int check_parameters(const struct pool *pool, struct err *err)
 {
 	struct device_config alone = {};
 	const int rc = parameters_add_defaults(&alone, pool->parameters, err);
@@ -215,7 +215,7 @@ const char *packet_path_why_unfiltered(const struct packet_path *path, const str
 	return NULL;
 }
 
-static int check_packets(const struct pool *pool, struct err *err)
+[[nodiscard]] static int check_packets(const struct pool *pool, struct err *err)
 {
 	const struct packet_path path = {
 		.kind = pool->driver || config_driver(pool->parameters) ? KINDS_VFIO : KIND_LINK,
@@ -252,7 +252,7 @@ int pool_check_gateways(const struct pool *pool, struct err *err)
 	return 0;
 }
 
-static int check_pool(const void *rec, struct err *err)
+[[nodiscard]] static int check_pool(const void *rec, struct err *err)
 {
 	const struct pool *pool = rec;
 
@@ -289,7 +289,7 @@ static const struct rec_field device_attributes_fields[] = {
 		"Up to 16 names, each with a text, a whole number or a boolean."),
 };
 
-static int check_device_attributes(const void *rec, struct err *err)
+[[nodiscard]] static int check_device_attributes(const void *rec, struct err *err)
 {
 	return attributes_check(((const struct device_attributes *)rec)->attributes, err);
 }

@@ -108,11 +108,11 @@ extern const struct rec_desc rec_pool;
 		"default is `true`.")
 /* GUARDS_*, or 0 if the pool allows any source. pool may be NULL. */
 int pool_guards(const struct pool *pool);
-int check_memlock(const char *text, struct err *err);
+[[nodiscard]] int check_memlock(const char *text, struct err *err);
 /* Refuses what cannot be the address of a router. */
-int check_gateway(const char *text, struct err *err);
+[[nodiscard]] int check_gateway(const char *text, struct err *err);
 /* Refuses two gateways of one family. */
-int pool_check_gateways(const struct pool *pool, struct err *err);
+[[nodiscard]] int pool_check_gateways(const struct pool *pool, struct err *err);
 
 /* Attributes for the devices that a filter matches, in whatever pool. */
 struct device_attributes {
@@ -176,7 +176,7 @@ bool pools_have_same_devices(const struct pool *a, const struct pool *b);
 /* The first pool whose devices are published under this name, or NULL. */
 const struct pool *pool_find_published(const struct pool_list *pools, const char *name);
 /* Refuses the pool at this index if its vfPool is the name of a pool, or if an earlier pool of that vfPool has other devices. */
-int pool_check_vf_pool(const struct pool_list *pools, size_t at, struct err *err);
+[[nodiscard]] int pool_check_vf_pool(const struct pool_list *pools, size_t at, struct err *err);
 
 /* The pool of this name, or NULL. */
 const struct pool *pool_find(const struct pool_list *pools, const char *name);
@@ -191,7 +191,7 @@ struct multus_device *multus_copy(const struct multus_device *from);
 void multus_free(struct multus_device *multus);
 /* How Multus finds a device of this pool, for the caller to multus_free(). *ret is NULL if netclaim attaches
  * the pool's devices. ERR_INVALID: Multus cannot attach this one. */
-int pool_multus(const struct pool *pool, const struct manager_type *manager, const struct device *device,
+[[nodiscard]] int pool_multus(const struct pool *pool, const struct manager_type *manager, const struct device *device,
 	struct multus_device **ret, struct err *err);
 
 /* Why the pool does not take the device, the caller's to free; NULL: it does.

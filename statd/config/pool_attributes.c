@@ -12,7 +12,7 @@
 
 #define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_"
 
-static int check_attribute_name(const char *name, struct err *err)
+[[nodiscard]] static int check_attribute_name(const char *name, struct err *err)
 {
 	const char *slash = strchr(name, '/'), *identifier = slash ? slash + 1 : name;
 	cleanup_free char *domain = xmemdup0(name, slash ? (size_t)(slash - name) : 0);
@@ -32,7 +32,7 @@ static int check_attribute_name(const char *name, struct err *err)
 	return 0;
 }
 
-static int check_value(const json_t *value, struct err *err)
+[[nodiscard]] static int check_value(const json_t *value, struct err *err)
 {
 	if (json_is_integer(value) || json_is_boolean(value) ||
 		(json_is_string(value) && json_string_length(value) <= ATTRIBUTE_MAX_BYTES))

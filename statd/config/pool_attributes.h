@@ -11,6 +11,6 @@
 
 /* Checks a map from names to texts, whole numbers and booleans; NULL is fine. err begins with
  * "attributes". */
-int attributes_check(const struct packed *given, struct err *err);
+[[nodiscard]] int attributes_check(const struct packed *given, struct err *err);
 /* Puts them into an object in the form of a ResourceSlice, over those of the same names. */
 void attributes_put(json_t *to, const struct packed *given);

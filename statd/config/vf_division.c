@@ -56,8 +56,8 @@ static bool has_share_of(
 	return str_equal(own, port) && first_of_pool(networks, network) == network;
 }
 
-static int check_same_share(const struct network *first, const struct network *network,
-	const char **ret_field, struct err *err)
+[[nodiscard]] static int check_same_share(const struct network *first,
+	const struct network *network, const char **ret_field, struct err *err)
 {
 	*ret_field = str_equal(first->parent, network->parent) ? "count" : "parent";
 	if (str_equal(first->parent, network->parent) && first->count.v == network->count.v)
@@ -68,8 +68,8 @@ static int check_same_share(const struct network *first, const struct network *n
 }
 
 /* Places the shares of the networks whose parent has a range. */
-static int place_ranges(const struct network_list *networks, const struct network *own,
-	struct vf_share *share, struct err *err)
+[[nodiscard]] static int place_ranges(const struct network_list *networks,
+	const struct network *own, struct vf_share *share, struct err *err)
 {
 	const bool has_range = vf_range_parse(own->parent, &share->range) > 0;
 

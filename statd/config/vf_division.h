@@ -35,5 +35,6 @@ char *vf_division_explain(const struct network_list *networks, const struct netw
 	const char *message);
 
 /* network is an element of networks that has VFs. After a failure, *ret_field is its field that err is about. */
-int vf_division_find(const struct network_list *networks, const struct network *network,
-	struct vf_share *ret, const char **ret_field, struct err *err);
+[[nodiscard]] int vf_division_find(const struct network_list *networks,
+	const struct network *network, struct vf_share *ret, const char **ret_field,
+	struct err *err);

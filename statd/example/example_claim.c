@@ -7,8 +7,8 @@
 #include "statd/plan/claim_identity.h"
 
 /* The addresses of a plugin or a DHCP server are not known. A pool without a free one is no mistake. */
-static int try_addresses(const struct example_claim *e, const struct tables *tables,
-	const struct plan *plan, struct err *err)
+[[nodiscard]] static int try_addresses(const struct example_claim *e,
+	const struct tables *tables, const struct plan *plan, struct err *err)
 {
 	const struct address_pool_list *pools = &e->spec->address_pools;
 	struct device_config *config = &plan->items[0].config;
@@ -63,7 +63,7 @@ static void move_to_other_port(struct device *device)
 }
 
 /* Makes the plan of a node that has only this pool and this device, or two such devices for a bond. */
-static int try_claim(
+[[nodiscard]] static int try_claim(
 	const struct example_claim *e, char *namespace, struct alloc_row *ret, struct err *err)
 {
 	char name[] = "example";

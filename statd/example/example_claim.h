@@ -23,5 +23,5 @@ struct example_claim {
 
 /* Fails if the node would refuse the claim. One namespace that the pool's limits allow is enough: others may be meant to
  * set their own VLAN or addresses. Unless ret is NULL, it receives the claim's allocation; call rec_fini() for it. */
-int example_claim_plan(
+[[nodiscard]] int example_claim_plan(
 	const struct example_claim *example, struct alloc_row *ret, struct err *err);

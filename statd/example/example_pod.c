@@ -78,7 +78,7 @@ static const struct device *find_partner(
 	return partner;
 }
 
-static int plan_example(const struct example_node *node, const char *name,
+[[nodiscard]] static int plan_example(const struct example_node *node, const char *name,
 	const struct device_row *device, struct alloc_row *ret, struct err *err)
 {
 	const struct example_claim claim = {.spec = &node->config->spec,

@@ -258,7 +258,7 @@ static void on_alarm(struct retry *alarm)
 		send_event(at, EVENT_ATTACH_WAITS, note);
 }
 
-static int check_netns(int fd, struct err *err)
+[[nodiscard]] static int check_netns(int fd, struct err *err)
 {
 	const int type = ioctl(fd, NS_GET_NSTYPE);
 

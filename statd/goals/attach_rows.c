@@ -65,7 +65,7 @@ void attach_rows_claims(
 
 /* --- claims of other pods ----------------------------------------------------------------- */
 
-static int check_can_have(
+[[nodiscard]] static int check_can_have(
 	const struct attach_pod *pod, const struct alloc_row *row, struct err *err)
 {
 	cleanup_free char *name = NULL;
@@ -87,7 +87,7 @@ static int check_can_have(
 			: ". If that pod has ended, delete all pods that use the claim (scale their Deployment to 0), and create one again when they are gone");
 }
 
-static int transfer(
+[[nodiscard]] static int transfer(
 	struct goal *g, const struct attach_pod *pod, const char *key, struct err *err)
 {
 	struct allocation *a = goal_add(g, key, AIM_NONE);
@@ -108,7 +108,8 @@ static int transfer(
 	return 0;
 }
 
-static int take_claims(struct goal *g, const struct attach_pod *pod, struct err *err)
+[[nodiscard]] static int take_claims(
+	struct goal *g, const struct attach_pod *pod, struct err *err)
 {
 	cleanup_strlist struct strlist keys = {};
 	int rc = 0;
@@ -134,7 +135,8 @@ static bool moves_link(const struct alloc_row *row)
 }
 
 /* Receive queues may be for the same interface. */
-static int check_name(const struct goal *g, const struct alloc_row *row, struct err *err)
+[[nodiscard]] static int check_name(
+	const struct goal *g, const struct alloc_row *row, struct err *err)
 {
 	const char *name = plan_if_name(row->config, row->prepared);
 
@@ -183,7 +185,8 @@ static bool is_in_place(const struct goal *g, const char *key, const struct allo
 }
 
 /* An unprepare that failed may have freed some members. */
-static int check_members(const struct statd *s, const struct alloc_row *row, struct err *err)
+[[nodiscard]] static int check_members(
+	const struct statd *s, const struct alloc_row *row, struct err *err)
 {
 	const struct table_row *at = NULL;
 	int64_t n = 0;
@@ -213,7 +216,8 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 	return a;
 }
 
-static int add_row(struct goal *g, const char *key, size_t *ret_there, struct err *err)
+[[nodiscard]] static int add_row(
+	struct goal *g, const char *key, size_t *ret_there, struct err *err)
 {
 	const struct alloc_row *row = table_get(g->s->tables.allocations, key);
 
@@ -248,7 +252,8 @@ static int add_row(struct goal *g, const char *key, size_t *ret_there, struct er
 
 /* Refuses the namespace of another pod's sandbox, which a faulty runtime may report: the device
  * would be moved into that pod. */
-static int check_is_own(const struct statd *s, const struct attach_pod *pod, struct err *err)
+[[nodiscard]] static int check_is_own(
+	const struct statd *s, const struct attach_pod *pod, struct err *err)
 {
 	const char *other = sandbox_of_netns(&s->sandboxes, pod->sandbox_id, pod->netns_fd);
 
@@ -263,7 +268,8 @@ static int check_is_own(const struct statd *s, const struct attach_pod *pod, str
 }
 
 /* A sealed sandbox would not see a link that is moved into its namespace. The device's row shows that. */
-static int check_is_open(struct goal *g, const struct attach_pod *pod, struct err *err)
+[[nodiscard]] static int check_is_open(
+	struct goal *g, const struct attach_pod *pod, struct err *err)
 {
 	FOR_EACH_ALLOCATION (a, g) {
 		if (!pod->is_sealed || (a->was_there && a->before == STATE_ATTACHED))

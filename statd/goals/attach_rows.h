@@ -23,7 +23,7 @@ void attach_rows_claims(
  * that are to be attached to the goal, and saves the namespace. *ret_there counts the devices that
  * are in the sandbox already. Fails if a device belongs to another pod or is not prepared, if two
  * have the same name, or if the namespace is another pod's. */
-int attach_rows_choose(
+[[nodiscard]] int attach_rows_choose(
 	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err);
 /* Adds one row that is to be attached to the goal's sandbox. */
 struct allocation *attach_rows_add(struct goal *g, const char *key);

@@ -253,7 +253,7 @@ static void read_claim(struct goal *g)
 		g->s->store, p->ref.namespace, p->ref.name, on_claim_read, p);
 }
 
-static int make_plan(struct prepare *p, struct err *err)
+[[nodiscard]] static int make_plan(struct prepare *p, struct err *err)
 {
 	struct statd *s = p->goal.s;
 	struct plan *plan = &p->try.plan;
@@ -447,7 +447,7 @@ static bool status_is_complete(const struct prepare *p)
 }
 
 /* A device that does not fit into the claim's status could not be restored after a boot. */
-static int check_status(const struct prepare *p, struct err *err)
+[[nodiscard]] static int check_status(const struct prepare *p, struct err *err)
 {
 	cleanup_free const struct alloc_row **rows =
 		plan_rows(&p->try.plan, &p->goal.s->tables);

@@ -13,7 +13,7 @@
 
 /* Adds the rows that are to be planned anew to plan->stale, each with an Event. Fails as
  * plan_make() does if a new pod with this claim would be refused; the rows then stay held. */
-int plan_review_after_boot(
+[[nodiscard]] int plan_review_after_boot(
 	struct statd *s, const struct plan_rules *rules, struct plan *plan, struct err *err);
 /* The claim's status is still that of before the boot, and calls the device ready. Gives its rows
  * the refusal as their problem. May put a clearer cause into err. */

@@ -10,8 +10,8 @@
 #include "statd/steps/steps.h"
 
 /* given: addresses that this call has given to other devices. */
-static int resolve_item(const struct goal *g, const struct plan *plan, struct plan_item *item,
-	struct strlist *given, struct err *err)
+[[nodiscard]] static int resolve_item(const struct goal *g, const struct plan *plan,
+	struct plan_item *item, struct strlist *given, struct err *err)
 {
 	struct statd *s = g->s;
 	const char *claim_uid = plan->claim->metadata->uid;
@@ -47,7 +47,7 @@ static int resolve_item(const struct goal *g, const struct plan *plan, struct pl
 	return 0;
 }
 
-static int check_who_attaches(
+[[nodiscard]] static int check_who_attaches(
 	const struct goal *g, const struct plan_item *item, struct err *err)
 {
 	const struct alloc_row *row = item->reuse;

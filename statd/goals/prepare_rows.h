@@ -9,7 +9,8 @@
 
 /* Completes the plan's new devices from the inventory and the address pools. Fails if one cannot be
  * had, or if nobody would move it into the pod. */
-int prepare_rows_resolve(const struct goal *g, struct plan *plan, struct err *err);
+[[nodiscard]] int prepare_rows_resolve(
+	const struct goal *g, struct plan *plan, struct err *err);
 
 /* Inserts the new devices, and has those that the claim holds already follow it to its pod. Adds
  * all to the goal, in the order of the plan. Returns the number of new ones. */

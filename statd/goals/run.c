@@ -422,7 +422,7 @@ static void collect_broken(const struct statd *s, struct strlist *ret)
 }
 
 /* A claim that has devices already keeps them: netclaim-run has connected again. */
-static int allocate(struct run *run, const struct run_start *request, struct err *err)
+[[nodiscard]] static int allocate(struct run *run, const struct run_start *request, struct err *err)
 {
 	struct statd *s = run->s;
 	cleanup_strlist struct strlist taken = {}, names = {};
@@ -464,7 +464,7 @@ static int allocate(struct run *run, const struct run_start *request, struct err
 }
 
 /* With a suffix to its name a service would get other addresses, so it waits for its predecessor. */
-static int check_name(const struct statd *s, const struct run_start *request, struct err *err)
+[[nodiscard]] static int check_name(const struct statd *s, const struct run_start *request, struct err *err)
 {
 	for (const struct run *other = s->runs; other; other = other->next)
 		if (!request->is_transient.v && (other->ending || !other->conn) &&
@@ -475,7 +475,7 @@ static int check_name(const struct statd *s, const struct run_start *request, st
 	return 0;
 }
 
-static int check_start(const struct statd *s, const struct run *run,
+[[nodiscard]] static int check_start(const struct statd *s, const struct run *run,
 	const struct rpc_conn *conn, struct err *err)
 {
 	size_t n = 0;

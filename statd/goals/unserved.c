@@ -112,7 +112,7 @@ static void on_counted(
 }
 
 /* Returns whether it has an entry without a device of netclaim. */
-static int read_entries(const struct statd *s, const struct pod_attach *pod,
+[[nodiscard]] static int read_entries(const struct statd *s, const struct pod_attach *pod,
 	struct strlist *ret, struct err *err)
 {
 	struct selections entries = {};

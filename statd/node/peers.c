@@ -134,7 +134,7 @@ void peer_set_group(struct peers *peers, enum peer_role role, gid_t group)
 	peers->peer[role].group = group;
 }
 
-static int wrong_user(const struct peer *p, const struct rpc_peer *who, const char *role, struct err *err)
+[[nodiscard]] static int wrong_user(const struct peer *p, const struct rpc_peer *who, const char *role, struct err *err)
 {
 	if (who->uid != 0)
 		return err_set(err, ERR_CONFLICT,

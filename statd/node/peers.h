@@ -58,12 +58,12 @@ void peer_set_user(struct peers *peers, enum peer_role role, uid_t uid);
 void peer_set_group(struct peers *peers, enum peer_role role, gid_t group);
 /* Checks that the peer's user and group permit the role and its calls; ERR_CONFLICT if not. So
  * a compromised process cannot take another's role. */
-int peer_check_user(const struct peers *peers, enum peer_role role, const struct rpc_conn *conn,
+[[nodiscard]] int peer_check_user(const struct peers *peers, enum peer_role role, const struct rpc_conn *conn,
 	struct err *err);
 /* Assigns a role after a peer's hello. ERR_CONFLICT if its user or group does not permit the
  * role, or if a running process has it. A restarted peer may connect before the end of its old
  * connection is read: then the old connection is closed. */
-int peer_connected(
+[[nodiscard]] int peer_connected(
 	struct peers *peers, enum peer_role role, struct rpc_conn *conn, const char *version, struct err *err);
 /* detail may be NULL. Keeps the detail of "failed" until the peer is registered, because a process
  * that is started anew does not know the reason. */

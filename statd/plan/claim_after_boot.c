@@ -47,8 +47,8 @@ static char *why_planned_anew(
 	return why;
 }
 
-static int review_items(const struct boot_review *r, struct plan *plan, const struct plan *anew,
-	struct err *err)
+[[nodiscard]] static int review_items(const struct boot_review *r, struct plan *plan,
+	const struct plan *anew, struct err *err)
 {
 	for (size_t i = 0; i < plan->n_items; i++) {
 		const struct alloc_row *row = plan->items[i].reuse;

@@ -22,8 +22,8 @@ struct boot_review {
 
 /* Call it after plan_make() with the same rules. Adds the rows that must be set up as for a new pod to plan->stale. Fails if
  * a new pod with this claim would be refused. */
-int plan_review_boot_rows(const struct boot_review *review, const struct plan_rules *rules,
-	struct plan *plan, struct err *err);
+[[nodiscard]] int plan_review_boot_rows(const struct boot_review *review,
+	const struct plan_rules *rules, struct plan *plan, struct err *err);
 
 /* Whether the row's device would join the row's pool again if it were free. The device must be in the table. */
 bool row_stays_in_pool(const struct node_config_spec *spec, const struct tables *tables,

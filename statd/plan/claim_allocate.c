@@ -45,7 +45,7 @@ struct devices {
 	struct REC_LIST(struct config) config;
 };
 
-static int check_mode(const char *text, struct err *err)
+[[nodiscard]] static int check_mode(const char *text, struct err *err)
 {
 	return strcmp(text, "ExactCount") == 0
 		       ? 0
@@ -91,7 +91,7 @@ struct wanted {
 };
 
 /* So that a mistake is reported with its place in the user's file. parent: what has the list config. */
-static int check_parameters(const struct allocate_rules *rules, const struct doc *doc, const char *path, const json_t *parent, struct err *err)
+[[nodiscard]] static int check_parameters(const struct allocate_rules *rules, const struct doc *doc, const char *path, const json_t *parent, struct err *err)
 {
 	JSON_FOR_EACH_AT (i, config, json_object_get(parent, "config")) {
 		const json_t *opaque = json_object_get(config, "opaque");
@@ -106,7 +106,7 @@ static int check_parameters(const struct allocate_rules *rules, const struct doc
 	return 0;
 }
 
-static int check_form(const struct allocate_rules *rules, const struct doc *doc, const char *path, struct err *err)
+[[nodiscard]] static int check_form(const struct allocate_rules *rules, const struct doc *doc, const char *path, struct err *err)
 {
 	const struct claim_form_rules form = {rules->driver_name, .is_standalone = true};
 
@@ -114,7 +114,7 @@ static int check_form(const struct allocate_rules *rules, const struct doc *doc,
 }
 
 /* Of a template the claim that it makes. */
-static int read_devices(const struct allocate_rules *rules, const struct doc *doc,
+[[nodiscard]] static int read_devices(const struct allocate_rules *rules, const struct doc *doc,
 	const struct manifest_object *object, struct wanted *ret, struct err *err)
 {
 	const bool is_template = strcmp(object->kind, "ResourceClaimTemplate") == 0;
@@ -136,7 +136,7 @@ static int read_devices(const struct allocate_rules *rules, const struct doc *do
 	return check_parameters(rules, doc, path, ret->tree, err);
 }
 
-static int read_class(const struct allocate_rules *rules, const struct doc *doc,
+[[nodiscard]] static int read_class(const struct allocate_rules *rules, const struct doc *doc,
 	const struct manifest_object *object, struct wanted *ret, struct err *err)
 {
 	const char *name = text_at(json_object_get(doc_root(doc), "metadata"), "name");
@@ -157,7 +157,7 @@ static int read_class(const struct allocate_rules *rules, const struct doc *doc,
 typedef int object_reader(const struct allocate_rules *rules, const struct doc *doc,
 	const struct manifest_object *object, struct wanted *ret, struct err *err);
 
-static int read_object(const struct allocate_rules *rules, const struct manifest *m,
+[[nodiscard]] static int read_object(const struct allocate_rules *rules, const struct manifest *m,
 	const struct manifest_object *object, object_reader *read, struct wanted *ret, struct err *err)
 {
 	struct doc *doc = NULL;
@@ -169,7 +169,7 @@ static int read_object(const struct allocate_rules *rules, const struct manifest
 	return r;
 }
 
-static int read_file(const struct allocate_rules *rules, const struct run_claim *file, struct wanted *ret, struct err *err)
+[[nodiscard]] static int read_file(const struct allocate_rules *rules, const struct run_claim *file, struct wanted *ret, struct err *err)
 {
 	static const char *const kinds[] = {"ResourceClaim", "ResourceClaimTemplate", NULL};
 	cleanup_manifest struct manifest m = {};
@@ -235,7 +235,7 @@ static bool has_taint(const struct device_row *row)
 	return false;
 }
 
-static int refuse_faulty(const struct device_row *row, const char *noun, const char *pool, struct err *err)
+[[nodiscard]] static int refuse_faulty(const struct device_row *row, const char *noun, const char *pool, struct err *err)
 {
 	cleanup_free char *faults = faults_describe(row);
 
@@ -325,7 +325,7 @@ static struct ranked_device *list_candidates(const struct choice *c, const struc
 	return v;
 }
 
-static int choose(struct choice *c, const struct devices *wanted, const struct request *r, struct err *err)
+[[nodiscard]] static int choose(struct choice *c, const struct devices *wanted, const struct request *r, struct err *err)
 {
 	const size_t n = r->exactly->count.set ? (size_t)r->exactly->count.v : 1;
 	cleanup_free char *pool = pool_of_class(r->exactly->class, c->rules->driver_name);
@@ -365,7 +365,7 @@ static int choose(struct choice *c, const struct devices *wanted, const struct r
 		in_pool, sharing ? ", which it shares with the others of its vfPool" : "");
 }
 
-static int choose_all(struct choice *c, const struct devices *wanted, struct err *err)
+[[nodiscard]] static int choose_all(struct choice *c, const struct devices *wanted, struct err *err)
 {
 	for (size_t i = 0; i < wanted->requests.n; i++)
 		if (choose(c, wanted, &wanted->requests.v[i], err) < 0)

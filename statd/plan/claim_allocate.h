@@ -34,7 +34,7 @@ struct allocate_owner {
 /* *ret: the ResourceClaim as a scheduler leaves it, the caller's. Adds its devices to chosen.
  * Its name for the pod is what outlasts the command: the name that the user gave the command, or else
  * that in the file. If another command has that name, it is followed by -2, -3 and so on. */
-int claim_allocate(const struct allocate_rules *rules, const struct allocate_owner *owner,
+[[nodiscard]] int claim_allocate(const struct allocate_rules *rules, const struct allocate_owner *owner,
 	const struct run_claim *file, json_t **ret, struct strlist *chosen, struct err *err);
 /* That name, borrowed from the claim. */
 const char *claim_allocated_name(const json_t *claim);

@@ -10,7 +10,7 @@
 /* --- the text --------------------------------------------------------------------------- */
 
 /* Multus also refuses two default gateways of one family. */
-static int check_default_routes(const struct selections *all, struct err *err)
+[[nodiscard]] static int check_default_routes(const struct selections *all, struct err *err)
 {
 	size_t n_v4 = 0, n_v6 = 0;
 
@@ -67,7 +67,7 @@ static const struct strlist *definitions_of(
 	return NULL;
 }
 
-static int parse(struct plan *plan, const json_t *pod, struct err *err)
+[[nodiscard]] static int parse(struct plan *plan, const json_t *pod, struct err *err)
 {
 	const json_t *metadata = json_object_get(pod, "metadata"),
 		     *annotations = json_object_get(metadata, "annotations");
@@ -116,7 +116,8 @@ static bool assign(struct plan *plan, const struct own_configs *configs,
 	return false;
 }
 
-static int assign_all(struct plan *plan, const struct own_configs *configs, struct err *err)
+[[nodiscard]] static int assign_all(
+	struct plan *plan, const struct own_configs *configs, struct err *err)
 {
 	LIST_FOR_EACH (const struct selection, entry, &plan->annotation) {
 		cleanup_free char *full_name =
@@ -175,7 +176,7 @@ static bool is_link_local(const struct ip_prefix *address)
 }
 
 /* An address without a length gets that of its subnet. IPv4 comes first, as with addresses of a range. */
-static int add_addresses(json_t *to, const struct strlist *ips, bool v6,
+[[nodiscard]] static int add_addresses(json_t *to, const struct strlist *ips, bool v6,
 	const struct address_pool *source, struct err *err)
 {
 	for (size_t i = 0; i < ips->n; i++) {
@@ -228,8 +229,8 @@ static bool needs_ips(const struct pool *pool)
 	return has_gateway || config_routes_by_source(c);
 }
 
-static int read_settings(const struct selection *entry, const struct address_pool *source,
-	struct device_config *ret, struct err *err)
+[[nodiscard]] static int read_settings(const struct selection *entry,
+	const struct address_pool *source, struct device_config *ret, struct err *err)
 {
 	json_auto_t *addresses = json_array(), *parameters = NULL;
 	cleanup_free char *mac = xstrdup_opt(entry->mac);

@@ -10,19 +10,19 @@
 #include "statd/claims/claim_internal.h"
 
 /* Parses the annotation, and checks what concerns all its entries. */
-int annotation_parse(
+[[nodiscard]] int annotation_parse(
 	const char *text, const char *namespace, struct selections *ret, struct err *err);
 /* Fails for a key of the entry that only Multus supports, and adds a warning for an unknown key. */
-int annotation_check_keys(const struct selections *all, const struct selection *entry,
-	struct strlist *warnings, struct err *err);
+[[nodiscard]] int annotation_check_keys(const struct selections *all,
+	const struct selection *entry, struct strlist *warnings, struct err *err);
 
 /* Sets the member `entry` of the items. pod is NULL if it was not read; if it is needed, the call
  * then sets plan->lacks_pod and fails. */
-int annotation_assign(struct plan *plan, const struct own_configs *configs, const json_t *pod,
-	struct err *err);
+[[nodiscard]] int annotation_assign(struct plan *plan, const struct own_configs *configs,
+	const json_t *pod, struct err *err);
 
 /* Adds the settings of item->entry to the item's parameters, before these get the pool's defaults. */
-int annotation_apply(struct plan_item *item, const struct pool *pool,
+[[nodiscard]] int annotation_apply(struct plan_item *item, const struct pool *pool,
 	const struct address_pool_list *address_pools, struct err *err);
 /* After the defaults: adds a warning for each gateway of default-route that the item's link cannot use. */
 void annotation_warn_of_gateways(const struct plan_item *item, struct strlist *warnings);

@@ -102,7 +102,7 @@ static struct quantity rest_of(const struct tables *tables, const struct plan *p
 	return total;
 }
 
-static int check_one(const struct tables *tables, const struct plan *plan, size_t at,
+[[nodiscard]] static int check_one(const struct tables *tables, const struct plan *plan, size_t at,
 	const json_t *capacities, const struct strmap_entry *consumed, struct err *err)
 {
 	const struct claim_result *result = plan->items[at].result;

@@ -7,7 +7,7 @@
 
 /* Checks what the scheduler has decided for plan->items[at]: each value is one that the device's request policy allows, and all
  * shares together have at most what there is. ERR_BUSY: other shares still have too much. */
-int capacity_check(const struct tables *tables, const struct plan *plan, size_t at,
+[[nodiscard]] int capacity_check(const struct tables *tables, const struct plan *plan, size_t at,
 	const struct device *device, struct err *err);
 
 /* Decides as the scheduler would what a claim with these requests consumes: an object, the caller's. NULL: the device lacks such

@@ -10,10 +10,10 @@
 #include "statd/tables/schema.h"
 
 /* Fails if the pool or the parameters ask for a filter that the device's packets would bypass. pool may be NULL. */
-int filter_fits(const struct pool *pool, const struct manager_type *manager,
+[[nodiscard]] int filter_fits(const struct pool *pool, const struct manager_type *manager,
 	const struct device *device, const struct device_config *config, bool is_by_multus,
 	struct err *err);
-int filter_fits_row(
+[[nodiscard]] int filter_fits_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err);
 
 /* Whether the row's pool had a filter and is not configured any more. A sandbox then keeps its tables, and a new

@@ -19,9 +19,10 @@ struct final_use {
 };
 
 /* ERR_INVALID with a message that begins with "parameters", and says which limit would allow the claim. pool may be NULL. */
-int final_check(const struct pool *pool, const struct final_use *use, struct err *err);
+[[nodiscard]] int final_check(
+	const struct pool *pool, const struct final_use *use, struct err *err);
 /* The same of a device that is prepared. Its class is not known any more, so only the pool's parameters count as given. */
-int final_check_row(
+[[nodiscard]] int final_check_row(
 	const struct node_config_spec *spec, const struct alloc_row *row, struct err *err);
 
 /* Whether the address pool of this name has the addresses of another network or pool. name may be NULL. */

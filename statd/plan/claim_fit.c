@@ -13,7 +13,7 @@
 #define STATE_BYTES 1024
 
 /* The configuration may have changed since the scheduler chose the device. A pool without a name stands for any. */
-static int check_pool(const struct pool *pool, struct device_config *config,
+[[nodiscard]] static int check_pool(const struct pool *pool, struct device_config *config,
 	const char *subject, struct err *err)
 {
 	cleanup_free char *wanted = take_ptr(config->pool);
@@ -128,8 +128,9 @@ void examples_fini(struct examples *examples)
 	free(examples->v);
 }
 
-static int try_example(const struct device_config *config, const struct pool *pool,
-	const struct manager_type *manager, struct candidate *candidate, struct err *err)
+[[nodiscard]] static int try_example(const struct device_config *config,
+	const struct pool *pool, const struct manager_type *manager,
+	struct candidate *candidate, struct err *err)
 {
 	struct plan_item item = {.manager = manager};
 	int rc;

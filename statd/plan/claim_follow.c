@@ -33,7 +33,7 @@ struct address_source source_of_row(
 	return source;
 }
 
-static int check_description(
+[[nodiscard]] static int check_description(
 	const struct alloc_row *row, struct device_config *config, struct err *err)
 {
 	struct alloc_row described = *row;
@@ -48,8 +48,9 @@ static int check_description(
 }
 
 /* If the pool no longer exists, the row keeps its parameters. */
-static int describe(const struct node_config_spec *spec, const struct alloc_row *row,
-	const char *skipped, struct device_config *ret, struct err *err)
+[[nodiscard]] static int describe(const struct node_config_spec *spec,
+	const struct alloc_row *row, const char *skipped, struct device_config *ret,
+	struct err *err)
 {
 	const bool with_routes = !str_equal(skipped, PATH_ROUTES);
 	const struct pool *pool = pool_of_row(spec, row);

@@ -20,8 +20,8 @@ struct address_source source_of_row(
 
 /* Writes the description to *ret, for rec_fini(). After a failure err names what the device cannot
  * get, and *ret has the other changes: all but the routes, all but the MTU, or none. */
-int follow_describe(const struct node_config_spec *spec, const struct alloc_row *row,
-	struct device_config *ret, struct err *err);
+[[nodiscard]] int follow_describe(const struct node_config_spec *spec,
+	const struct alloc_row *row, struct device_config *ret, struct err *err);
 
 /* Moves *config into the row, and adds the differences to row->change. Filters that depend on them
  * will be set again. */

@@ -106,7 +106,7 @@ char *row_sibling_with_mac(const struct alloc_row *row, const char *cluster_id, 
 }
 
 /* After a forced deletion the earlier pod may still be ending. */
-static int check_mac_is_free(
+[[nodiscard]] static int check_mac_is_free(
 	const struct plan *plan, const struct tables *tables, const char *mac, struct err *err)
 {
 	FOR_EACH_ALLOC_ROW (row, tables) {

@@ -28,7 +28,7 @@ char *device_identity_mac(const struct device_identity *identity);
 /* Call it when the item has its pool and its parameters, and those before it have theirs. Sets
  * plan->lacks_cluster_id and fails if the rules have none. ERR_BUSY while another claim of the node
  * has the address. */
-int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
+[[nodiscard]] int plan_settle_identity(struct plan *plan, const struct plan_rules *rules,
 	const struct tables *tables, struct plan_item *item, struct err *err);
 
 /* For a pod whose name ends with an ordinal: the pod of its StatefulSet whose stable MAC address in the same pool this is. The caller

@@ -14,7 +14,8 @@
 
 /* --- values ------------------------------------------------------------------------------- */
 
-static int check_vlan(const struct limit *limit, const void *value, struct err *err)
+[[nodiscard]] static int check_vlan(
+	const struct limit *limit, const void *value, struct err *err)
 {
 	const int64_t vlan = ((const struct rec_int *)value)->v;
 	unsigned first, last;
@@ -27,7 +28,8 @@ static int check_vlan(const struct limit *limit, const void *value, struct err *
 		    : err_set(err, ERR_INVALID, "a device without a VLAN");
 }
 
-static int check_pool(const struct limit *limit, const void *value, struct err *err)
+[[nodiscard]] static int check_pool(
+	const struct limit *limit, const void *value, struct err *err)
 {
 	const char *name = *(char *const *)value;
 
@@ -35,7 +37,7 @@ static int check_pool(const struct limit *limit, const void *value, struct err *
 							: err_set(err, ERR_INVALID, "%s", name);
 }
 
-static int check_in_subnets(
+[[nodiscard]] static int check_in_subnets(
 	const struct limit *limit, const struct rec_ip *address, struct err *err)
 {
 	struct ip_prefix subnet;
@@ -47,14 +49,16 @@ static int check_in_subnets(
 	return err_set(err, ERR_INVALID, "%s", address->text);
 }
 
-static int check_address(const struct limit *limit, const void *value, struct err *err)
+[[nodiscard]] static int check_address(
+	const struct limit *limit, const void *value, struct err *err)
 {
 	cleanup_free struct rec_ip *address = rec_ip_new(*(char *const *)value);
 
 	return *address->text ? check_in_subnets(limit, address, err) : 0;
 }
 
-static int check_addresses(const struct limit *limit, const void *value, struct err *err)
+[[nodiscard]] static int check_addresses(
+	const struct limit *limit, const void *value, struct err *err)
 {
 	const typeof(((struct interface_options *)0)->addresses) *list = value;
 
@@ -65,7 +69,7 @@ static int check_addresses(const struct limit *limit, const void *value, struct 
 }
 
 /* These take addresses that neither a pool nor the subnets have. */
-static int check_addressing(
+[[nodiscard]] static int check_addressing(
 	const struct limit *limit UNUSED, const void *value, struct err *err)
 {
 	const enum addressing addressing = *(const enum addressing *)value;
@@ -76,7 +80,8 @@ static int check_addressing(
 }
 
 /* An interface that answers for an address takes its traffic. */
-static int check_neighbors(const struct limit *limit, const void *value, struct err *err)
+[[nodiscard]] static int check_neighbors(
+	const struct limit *limit, const void *value, struct err *err)
 {
 	const typeof(((struct device_config *)0)->neighbors) *list = value;
 
@@ -87,7 +92,8 @@ static int check_neighbors(const struct limit *limit, const void *value, struct 
 	return 0;
 }
 
-static int check_zero(const struct limit *limit UNUSED, const void *value, struct err *err)
+[[nodiscard]] static int check_zero(
+	const struct limit *limit UNUSED, const void *value, struct err *err)
 {
 	return strcmp(value, "0") == 0
 		       ? 0
@@ -115,7 +121,7 @@ const struct value_limit value_limits[LIMIT_MAX] = {
 };
 /* clang-format on */
 
-static int check_value(
+[[nodiscard]] static int check_value(
 	const struct limit *limit, const struct parameter_at *at, struct err *err)
 {
 	const struct value_limit *form = &value_limits[at->row->limit];
@@ -165,8 +171,8 @@ bool row_claim_sets(const struct alloc_row *row, const char *path)
 /* --- all of it ---------------------------------------------------------------------------- */
 
 /* Completes err, which says what is outside. */
-static int name_limit(const struct pool *pool, const struct limit *limit, const char *namespace,
-	const char *list_name, struct err *err)
+[[nodiscard]] static int name_limit(const struct pool *pool, const struct limit *limit,
+	const char *namespace, const char *list_name, struct err *err)
 {
 	const struct strlist *list = limit_list(limit, list_name);
 	cleanup_buf struct buf allowed = BUF_INIT;
@@ -181,7 +187,7 @@ static int name_limit(const struct pool *pool, const struct limit *limit, const 
 		list->n > MAX_SHOWN ? ", ..." : "");
 }
 
-static int check_own(const struct pool *pool, const struct limit *limit,
+[[nodiscard]] static int check_own(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
 	cleanup_strlist struct strlist allowed = {}, final = {};
@@ -202,8 +208,8 @@ static int check_own(const struct pool *pool, const struct limit *limit,
 }
 
 /* With the hardware address of another host, an interface takes that host's traffic. */
-static int check_hardware_address(const struct pool *pool, const struct limit *limit,
-	const struct limits_use *use, struct err *err)
+[[nodiscard]] static int check_hardware_address(const struct pool *pool,
+	const struct limit *limit, const struct limits_use *use, struct err *err)
 {
 	for (size_t i = 0;
 		limit_has_addresses(limit) && !limit->parameters.v && i < use->own->n; i++) {
@@ -219,7 +225,7 @@ static int check_hardware_address(const struct pool *pool, const struct limit *l
 }
 
 /* Addresses of its own would take the place of the pool's. */
-static int check_default_pool(const struct pool *pool, const struct limit *limit,
+[[nodiscard]] static int check_default_pool(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
 	const char *name = config_interface(pool->parameters)->address_pool;
@@ -236,7 +242,7 @@ static int check_default_pool(const struct pool *pool, const struct limit *limit
 }
 
 /* With the parent's RDMA device a program sends with any of its GIDs: from the addresses of others, and in their VLANs. */
-static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
+[[nodiscard]] static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
 	if (!use->is_child || !use->config->rdma.v || !strlist_has(use->own, "rdma") ||
@@ -248,7 +254,7 @@ static int check_shared_rdma(const struct pool *pool, const struct limit *limit,
 }
 
 /* On such a device AF_XDP in zero-copy mode hands frames straight to the adapter, with any address and VLAN. */
-static int check_netkit(const struct pool *pool, const struct limit *limit,
+[[nodiscard]] static int check_netkit(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
 	if (!config_queue(use->config)->netkit.v || !strlist_has(use->own, "rxQueue.netkit") ||
@@ -259,7 +265,7 @@ static int check_netkit(const struct pool *pool, const struct limit *limit,
 		use->namespace, (size_t)(limit - pool->limits.v), pool_title(pool).s);
 }
 
-static int check_limit(const struct pool *pool, const struct limit *limit,
+[[nodiscard]] static int check_limit(const struct pool *pool, const struct limit *limit,
 	const struct limits_use *use, struct err *err)
 {
 	struct device_config whole = *use->config;
@@ -284,7 +290,7 @@ static enum vlan_proto vlan_proto_of(const struct device_config *config)
 }
 
 /* The other networks of a vfPool are on the same port, so another VLAN would lead into one of them, past its limits and filter. */
-static int check_vlan_in_vf_pool(
+[[nodiscard]] static int check_vlan_in_vf_pool(
 	const struct pool *pool, const struct limits_use *use, struct err *err)
 {
 	struct device_config of_pool = {};

@@ -47,9 +47,10 @@ struct limits_use {
 };
 
 /* ERR_INVALID with a message that begins with "parameters", and names the limit. */
-int limits_check(const struct pool *pool, const struct limits_use *use, struct err *err);
+[[nodiscard]] int limits_check(
+	const struct pool *pool, const struct limits_use *use, struct err *err);
 /* The same of a device that is prepared. */
-int limits_check_row(
+[[nodiscard]] int limits_check_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err);
 
 /* Limits bind the device, not only what a claim says. Under `vlans` a VF without the parameter leaves the VLAN that it

@@ -37,7 +37,7 @@ struct making {
 
 /* --- the claim ---------------------------------------------------------------------------- */
 
-static int check_identity(const struct claim *claim, const char *uid, struct err *err)
+[[nodiscard]] static int check_identity(const struct claim *claim, const char *uid, struct err *err)
 {
 	const struct claim_metadata *m = claim->metadata;
 
@@ -55,7 +55,7 @@ static int check_identity(const struct claim *claim, const char *uid, struct err
 	return 0;
 }
 
-static int check_consumer(const struct claim_consumer *c, size_t at, struct err *err)
+[[nodiscard]] static int check_consumer(const struct claim_consumer *c, size_t at, struct err *err)
 {
 	if (c->api_group && *c->api_group)
 		return err_set(err, ERR_INVALID,
@@ -85,7 +85,7 @@ static size_t find_user(const struct making *m)
 }
 
 /* A second pod that waits for the claim must not keep the first one from being prepared again. */
-static int choose_pod(const struct making *m, struct err *err)
+[[nodiscard]] static int choose_pod(const struct making *m, struct err *err)
 {
 	const struct claim_status *status = m->claim->status;
 	const size_t n = status->reserved_for.n;
@@ -106,7 +106,7 @@ static int choose_pod(const struct making *m, struct err *err)
 }
 
 /* The name becomes part of a path in the container. */
-static int check_pod_claim_name(const struct claim *claim, struct err *err)
+[[nodiscard]] static int check_pod_claim_name(const struct claim *claim, struct err *err)
 {
 	const char *name = text_at(claim->metadata->annotations, CLAIM_POD_CLAIM_NAME);
 
@@ -115,7 +115,7 @@ static int check_pod_claim_name(const struct claim *claim, struct err *err)
 	return 0;
 }
 
-static int check_claim(const struct making *m, const char *uid, struct err *err)
+[[nodiscard]] static int check_claim(const struct making *m, const char *uid, struct err *err)
 {
 	if (check_identity(m->claim, uid, err) < 0 || choose_pod(m, err) < 0)
 		return -1;
@@ -179,7 +179,7 @@ static bool is_all_prepared(const struct plan *plan)
 /* --- devices ------------------------------------------------------------------------------ */
 
 /* Refuses a dedicated device, or a share, that another claim holds. */
-static int check_not_taken(
+[[nodiscard]] static int check_not_taken(
 	const struct making *m, const struct claim_result *result, struct err *err)
 {
 	FOR_EACH_ALLOC_ROW_WITH (a, m->tables, ALLOC_BY_DEVICE, result->device) {
@@ -205,7 +205,7 @@ static int check_not_taken(
 	return 0;
 }
 
-static int refuse_overlap(const struct claim_result *r, const char *other, const char *holder,
+[[nodiscard]] static int refuse_overlap(const struct claim_result *r, const char *other, const char *holder,
 	enum err_kind kind, struct err *err)
 {
 	return err_set(err, kind,
@@ -214,7 +214,7 @@ static int refuse_overlap(const struct claim_result *r, const char *other, const
 }
 
 /* Refuses a device while parts of it are allocated, or that of which it is a part. */
-static int check_no_overlap(
+[[nodiscard]] static int check_no_overlap(
 	const struct making *m, size_t at, const struct device *device, struct err *err)
 {
 	const struct claim_result *result = m->plan->items[at].result;
@@ -237,7 +237,7 @@ static int check_no_overlap(
 	return 0;
 }
 
-static int check_share(
+[[nodiscard]] static int check_share(
 	const struct claim_result *r, const struct device *device, struct err *err)
 {
 	bool shareable = device->allow_multiple.v;
@@ -259,7 +259,7 @@ static int check_share(
 }
 
 /* Refuses a device or share that occurs twice, because it has only one row. */
-static int check_named_once(const struct plan *plan, size_t at, struct err *err)
+[[nodiscard]] static int check_named_once(const struct plan *plan, size_t at, struct err *err)
 {
 	const struct claim_result *r = plan->items[at].result;
 
@@ -302,7 +302,7 @@ static const char *item_if_name(const struct tables *tables, const struct plan_i
 
 /* For an item that has the name of another device. Returns 0 unless both are queues with rxQueue.netkit, and 1 if they share the
  * netkit device, which the kernel allows for queues of one adapter. */
-static int check_shared_netkit(
+[[nodiscard]] static int check_shared_netkit(
 	const struct plan_item *item, const struct device_config *other, const char *other_device, struct err *err)
 {
 	if (!config_queue(&item->config)->netkit.v || !config_queue(other)->netkit.v)
@@ -316,7 +316,7 @@ static int check_shared_netkit(
 
 /* Compares an item that is to be set up with the other items of the claim. Later items that are
  * set up too compare themselves. */
-static int check_name_in_claim(
+[[nodiscard]] static int check_name_in_claim(
 	const struct making *m, size_t at, const char *name, struct err *err)
 {
 	const struct plan *plan = m->plan;
@@ -341,7 +341,7 @@ static int check_name_in_claim(
 	return 0;
 }
 
-static int check_name_in_pod(const struct making *m, size_t at, const char *name, struct err *err)
+[[nodiscard]] static int check_name_in_pod(const struct making *m, size_t at, const char *name, struct err *err)
 {
 	FOR_EACH_ALLOC_ROW_WITH (row, m->tables, ALLOC_BY_POD, m->plan->pod_uid) {
 		int shared;
@@ -360,7 +360,7 @@ static int check_name_in_pod(const struct making *m, size_t at, const char *name
 	return 0;
 }
 
-static int check_name(const struct making *m, size_t at, struct err *err)
+[[nodiscard]] static int check_name(const struct making *m, size_t at, struct err *err)
 {
 	const char *name = item_if_name(m->tables, &m->plan->items[at]);
 
@@ -374,7 +374,7 @@ static int check_name(const struct making *m, size_t at, struct err *err)
 /* --- other devices of the pod ------------------------------------------------------------- */
 
 /* Compares its parameters with those of other devices, as check_name() does with names. */
-static int check_beside(const struct making *m, size_t at, struct err *err)
+[[nodiscard]] static int check_beside(const struct making *m, size_t at, struct err *err)
 {
 	const struct plan *plan = m->plan;
 	const struct device_config *config = &plan->items[at].config;
@@ -399,7 +399,7 @@ static int check_beside(const struct making *m, size_t at, struct err *err)
 
 /* --- the plan ---------------------------------------------------------------------------- */
 
-static int refuse_missing(const struct plan_item *item, struct err *err)
+[[nodiscard]] static int refuse_missing(const struct plan_item *item, struct err *err)
 {
 	return err_set(err, ERR_NOT_FOUND, "device not found: %s is not in the inventory of this node", item->result->device);
 }
@@ -414,7 +414,7 @@ static const struct pool *find_pool(const struct making *m, const struct plan_it
 }
 
 /* For a shared VF, sets *pool to the network that the class names, or else the claim. An existing allocation keeps its network. */
-static int choose_in_vf_pool(const struct making *m, const struct plan_item *item, const struct pool **pool, struct err *err)
+[[nodiscard]] static int choose_in_vf_pool(const struct making *m, const struct plan_item *item, const struct pool **pool, struct err *err)
 {
 	const char *name = own_configs_pool(&m->configs, item->result->request);
 	const struct pool *named = name ? pool_find(m->rules->pools, name) : NULL;
@@ -435,7 +435,7 @@ static int choose_in_vf_pool(const struct making *m, const struct plan_item *ite
 }
 
 /* A claim that names its pool is checked by plan_fit(), and a command has got its device just now. */
-static int check_keeps_filter(const struct making *m, const struct plan_item *item, struct err *err)
+[[nodiscard]] static int check_keeps_filter(const struct making *m, const struct plan_item *item, struct err *err)
 {
 	const char *earlier = m->rules->filtered && !item->config.pool && !m->rules->is_command
 		? filtered_offers_find(m->rules->filtered, item->result->device, item->logical_pool, m->claim->metadata->created)
@@ -448,7 +448,7 @@ static int check_keeps_filter(const struct making *m, const struct plan_item *it
 		item->result->device, pool_title_by_name(m->rules->pools, earlier).s);
 }
 
-static int check_final(const struct making *m, const struct pool *pool, const struct plan_item *item, const struct device *device,
+[[nodiscard]] static int check_final(const struct making *m, const struct pool *pool, const struct plan_item *item, const struct device *device,
 	struct err *err)
 {
 	cleanup_strlist struct strlist own = {};
@@ -469,7 +469,7 @@ static int check_final(const struct making *m, const struct pool *pool, const st
 }
 
 /* Gives the item its pool and its parameters. */
-static int settle_item(const struct making *m, struct plan_item *item, const struct device *device, struct err *err)
+[[nodiscard]] static int settle_item(const struct making *m, struct plan_item *item, const struct device *device, struct err *err)
 {
 	const struct pool *pool = m->rules->pools ? find_pool(m, item, device) : NULL;
 	const char *namespace = m->claim->metadata->namespace;
@@ -500,7 +500,7 @@ static int settle_item(const struct making *m, struct plan_item *item, const str
 }
 
 /* Checks a device that is to be set up. */
-static int check_fresh(const struct making *m, size_t at, struct err *err)
+[[nodiscard]] static int check_fresh(const struct making *m, size_t at, struct err *err)
 {
 	struct plan_item *item = &m->plan->items[at];
 	const struct device_row *row = device_row_get(m->tables, item->result->device);
@@ -522,7 +522,7 @@ static int check_fresh(const struct making *m, size_t at, struct err *err)
 	return check_beside(m, at, err);
 }
 
-static int check_item(const struct making *m, size_t at, struct err *err)
+[[nodiscard]] static int check_item(const struct making *m, size_t at, struct err *err)
 {
 	struct plan_item *item = &m->plan->items[at];
 
@@ -565,7 +565,7 @@ static void plan_default_routes(const struct making *m)
 	}
 }
 
-static int make(struct making *m, struct err *err)
+[[nodiscard]] static int make(struct making *m, struct err *err)
 {
 	struct plan *plan = m->plan;
 

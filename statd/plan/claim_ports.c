@@ -57,7 +57,7 @@ static const json_t *find_port(const json_t *pod, const char *wanted, struct buf
 	return NULL;
 }
 
-static int resolve(
+[[nodiscard]] static int resolve(
 	const struct pod_endpoint *e, const json_t *pod, struct learnt *ret, struct err *err)
 {
 	cleanup_buf struct buf others = BUF_INIT;

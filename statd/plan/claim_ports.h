@@ -12,4 +12,4 @@ extern const struct json_mask pod_ports_mask;
 /* Whether a device that is to be set up names one. */
 bool plan_names_ports(const struct plan *plan);
 /* Adds their numbers and protocols to what is learnt of these devices. */
-int plan_find_ports(struct plan *plan, const json_t *pod, struct err *err);
+[[nodiscard]] int plan_find_ports(struct plan *plan, const json_t *pod, struct err *err);

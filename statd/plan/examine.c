@@ -182,7 +182,7 @@ static const struct known_pool *pool_at(const struct examining *x, const struct 
 }
 
 /* *ret must be zeroed, and freed also after a failure. pool may be NULL. */
-static int merge_in(const struct asking *a, const struct pool *pool, struct device_config *ret, struct err *err)
+[[nodiscard]] static int merge_in(const struct asking *a, const struct pool *pool, struct device_config *ret, struct err *err)
 {
 	const struct claim_result result = {.request = (char *)(uintptr_t)(a->name ? a->name : "")};
 	struct plan_item item = {.result = &result};
@@ -192,7 +192,7 @@ static int merge_in(const struct asking *a, const struct pool *pool, struct devi
 	return rc;
 }
 
-static int examine_final(const struct asking *a, const struct known_pool *known, const struct limits_use *limited, struct err *err)
+[[nodiscard]] static int examine_final(const struct asking *a, const struct known_pool *known, const struct limits_use *limited, struct err *err)
 {
 	const char *address_pool = config_interface(limited->config)->address_pool;
 	struct device_config given = {};
@@ -234,7 +234,7 @@ static bool may_have_gateway(const struct pool *pool)
 	return pool && (pool->gateways.n > 0 || config_interface(pool->parameters)->address_pool);
 }
 
-static int fit_pool(const struct asking *a, const struct known_pool *known, struct example_fit *ret, struct err *err)
+[[nodiscard]] static int fit_pool(const struct asking *a, const struct known_pool *known, struct example_fit *ret, struct err *err)
 {
 	struct device_config config = {};
 	int rc = merge_in(a, &known->pool, &config, err);

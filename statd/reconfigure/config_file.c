@@ -15,7 +15,7 @@
 #define READ_FLAGS (O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
 
 /* fd may be the -1 of an open() that has just failed. */
-static int read_text(int fd, const char *name, struct buf *ret, struct err *err)
+[[nodiscard]] static int read_text(int fd, const char *name, struct buf *ret, struct err *err)
 {
 	struct stat st;
 
@@ -26,8 +26,8 @@ static int read_text(int fd, const char *name, struct buf *ret, struct err *err)
 	return text_read(fd, name, DOC_MAX_BYTES, ret, err);
 }
 
-static int read_config(const struct statd *s, int fd, const char *name, struct buf *ret_text,
-	struct node_config *ret, struct err *err)
+[[nodiscard]] static int read_config(const struct statd *s, int fd, const char *name,
+	struct buf *ret_text, struct node_config *ret, struct err *err)
 {
 	if (read_text(fd, name, ret_text, err) < 0)
 		return -1;
@@ -85,7 +85,7 @@ int config_file_open(struct statd *s, struct err *err)
 	return 0;
 }
 
-static int use_copy(struct statd *s, struct err *err)
+[[nodiscard]] static int use_copy(struct statd *s, struct err *err)
 {
 	cleanup_free char *name = xasprintf("%s/" CONFIG_FILE_COPY, s->options->claims_dir);
 	cleanup_close int fd =
@@ -116,7 +116,7 @@ int config_file_settle(struct statd *s, struct err *err)
 
 /* --- a reload ----------------------------------------------------------------------------- */
 
-static int check_reload(const struct statd *s, const char *path, struct err *err)
+[[nodiscard]] static int check_reload(const struct statd *s, const char *path, struct err *err)
 {
 	if (!str_equal(path, s->options->config))
 		return err_set(err, ERR_CONFLICT,
@@ -128,7 +128,7 @@ static int check_reload(const struct statd *s, const char *path, struct err *err
 }
 
 /* The name is a part of the claims, and of the MAC addresses that are derived. */
-static int check_node_name(
+[[nodiscard]] static int check_node_name(
 	const struct statd *s, const struct node_config *next, struct err *err)
 {
 	if (str_equal(next->node_name, s->config.node_name))

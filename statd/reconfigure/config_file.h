@@ -16,9 +16,9 @@
 
 /* For the privileged phase. Fills s->config, or leaves that to config_file_settle() if there is a
  * copy. */
-int config_file_open(struct statd *s, struct err *err);
+[[nodiscard]] int config_file_open(struct statd *s, struct err *err);
 /* After the privileges are dropped: saves the copy, or fills s->config from it. */
-int config_file_settle(struct statd *s, struct err *err);
+[[nodiscard]] int config_file_settle(struct statd *s, struct err *err);
 
 /* Applies the file, and answers when the managers have their sections. fd is borrowed. */
 void config_file_reload(

@@ -39,7 +39,7 @@ static bool is_identifier(const char *text)
 	return true;
 }
 
-static int check_identifier(const char *text, struct err *err)
+[[nodiscard]] static int check_identifier(const char *text, struct err *err)
 {
 	size_t len = strlen(text);
 
@@ -55,7 +55,7 @@ static int check_identifier(const char *text, struct err *err)
 }
 
 /* Upper case is tolerated by the API. */
-static int check_domain(const char *text, size_t len, struct err *err)
+[[nodiscard]] static int check_domain(const char *text, size_t len, struct err *err)
 {
 	char domain[MAX_DOMAIN + 1];
 
@@ -70,7 +70,7 @@ static int check_domain(const char *text, size_t len, struct err *err)
 	return check_dns_subdomain(domain, err);
 }
 
-static int check_key(const char *key, struct err *err)
+[[nodiscard]] static int check_key(const char *key, struct err *err)
 {
 	const char *slash = strchr(key, '/');
 
@@ -134,7 +134,7 @@ static bool is_version(const char *text)
 	return !build || are_identifiers(build + 1, strlen(build + 1), false);
 }
 
-static int check_text(const json_t *value, bool version, struct err *err)
+[[nodiscard]] static int check_text(const json_t *value, bool version, struct err *err)
 {
 	const char *text = json_string_value(value);
 
@@ -151,7 +151,7 @@ static int check_text(const json_t *value, bool version, struct err *err)
 	return 0;
 }
 
-static int check_attribute(const json_t *attribute, struct err *err)
+[[nodiscard]] static int check_attribute(const json_t *attribute, struct err *err)
 {
 	void *entry = json_object_iter((json_t *)(uintptr_t)attribute);
 	const char *type = entry ? json_object_iter_key(entry) : "";
@@ -174,7 +174,7 @@ static int check_attribute(const json_t *attribute, struct err *err)
 /* --- capacities --------------------------------------------------------------------------- */
 
 /* Fills *ret from the quantity that parent has under this name; 1 if it has none. */
-static int read_quantity(
+[[nodiscard]] static int read_quantity(
 	const json_t *parent, const char *name, struct quantity *ret, struct err *err)
 {
 	const json_t *node = json_object_get(parent, name);
@@ -187,7 +187,7 @@ static int read_quantity(
 								     : 0;
 }
 
-static int check_valid_values(const json_t *values, struct quantity capacity, int no_preset,
+[[nodiscard]] static int check_valid_values(const json_t *values, struct quantity capacity, int no_preset,
 	struct quantity preset, struct err *err)
 {
 	struct quantity value, before = {};
@@ -222,7 +222,7 @@ struct range {
 	bool has_max, has_step;
 };
 
-static int read_range(
+[[nodiscard]] static int read_range(
 	const json_t *node, struct quantity preset, struct range *ret, struct err *err)
 {
 	int has_min, has_max, has_step;
@@ -241,7 +241,7 @@ static int read_range(
 	return 0;
 }
 
-static int check_range(const struct range *r, struct quantity capacity, struct err *err)
+[[nodiscard]] static int check_range(const struct range *r, struct quantity capacity, struct err *err)
 {
 	if (quantity_compare(r->min, capacity) > 0 || quantity_compare(r->preset, r->min) < 0)
 		return err_set(err, ERR_INVALID,
@@ -264,7 +264,7 @@ static int check_range(const struct range *r, struct quantity capacity, struct e
 	return 0;
 }
 
-static int check_policy(const json_t *policy, struct quantity capacity, struct err *err)
+[[nodiscard]] static int check_policy(const json_t *policy, struct quantity capacity, struct err *err)
 {
 	const json_t *values = json_object_get(policy, "validValues"),
 		     *node = json_object_get(policy, "validRange");
@@ -291,7 +291,7 @@ static int check_policy(const json_t *policy, struct quantity capacity, struct e
 							 : check_range(&range, capacity, err);
 }
 
-static int check_capacity(const json_t *entry, struct err *err)
+[[nodiscard]] static int check_capacity(const json_t *entry, struct err *err)
 {
 	const json_t *policy = json_object_get(entry, "requestPolicy");
 	struct quantity capacity;

@@ -101,7 +101,7 @@ struct head {
 	uint64_t version;
 };
 
-static int read_head(const struct slice_mirror *mirror, const json_t *object, struct head *ret,
+[[nodiscard]] static int read_head(const struct slice_mirror *mirror, const json_t *object, struct head *ret,
 	struct err *err)
 {
 	const char *driver = text_in(object, "spec", "driver"),

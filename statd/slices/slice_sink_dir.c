@@ -48,7 +48,7 @@ static void put_slices(struct file_draft *draft, const struct sink_dir *s, const
 	}
 }
 
-static int write_file(struct sink_dir *s, struct err *err)
+[[nodiscard]] static int write_file(struct sink_dir *s, struct err *err)
 {
 	struct slice_plan plan;
 	struct file_draft draft;

@@ -59,7 +59,7 @@ bool goal_has_failed(const struct goal *g);
 struct err *goal_error(struct goal *g);
 
 /* Writes the records that are due. */
-int goal_record(struct goal *g, struct err *err);
+[[nodiscard]] int goal_record(struct goal *g, struct err *err);
 
 /* Makes the running step due again. */
 void goal_repeat_step(struct goal *g);

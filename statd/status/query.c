@@ -34,7 +34,7 @@ struct query_watch {
 
 /* --- rows --------------------------------------------------------------------------------- */
 
-static int find_table(
+[[nodiscard]] static int find_table(
 	const struct statd *s, const struct table_list *request, const struct table **ret, struct err *err)
 {
 	const char *name = request->table;

@@ -120,7 +120,8 @@ void address_probe_resume(struct goal *g, struct allocation *a)
 
 /* --- an answer ---------------------------------------------------------------------------- */
 
-static int give_up_asking(struct goal *g, const struct allocation *a, struct err *err)
+[[nodiscard]] static int give_up_asking(
+	struct goal *g, const struct allocation *a, struct err *err)
 {
 	const struct ip_set all = {
 		&(struct ip_span){.last = {.high = UINT64_MAX, .low = UINT64_MAX}}, 1};

@@ -120,7 +120,8 @@ static void set_sandbox(struct goal *g, struct allocation *a, const char *sandbo
 	(void)allocation_put(g, a, &row);
 }
 
-static int enter(struct goal *g, struct allocation *a, int netns_fd, struct err *err)
+[[nodiscard]] static int enter(
+	struct goal *g, struct allocation *a, int netns_fd, struct err *err)
 {
 	cleanup_free char *sandbox_id = xasprintf("dhcp.%s", a->claim->uid);
 
@@ -289,7 +290,7 @@ static bool is_stable_client(const struct device_config *config, const char *cli
 }
 
 /* The row has the lease also after a failure, so that an undo gives it back. */
-static int learn_lease(struct goal *g, struct alloc_row *row,
+[[nodiscard]] static int learn_lease(struct goal *g, struct alloc_row *row,
 	const struct address_result *result, struct err *err)
 {
 	const struct taken_addresses *taken = &g->s->address_turns.taken;
@@ -472,7 +473,7 @@ static struct ip_set addresses_of_node(const struct statd *s, const struct alloc
 }
 
 /* Returns 1, with err, if another device or the node has the address. */
-static int check_new_lease(const struct statd *s, const struct alloc_row *row,
+[[nodiscard]] static int check_new_lease(const struct statd *s, const struct alloc_row *row,
 	const char *address, struct err *err)
 {
 	cleanup_ip_set struct ip_set of_node = addresses_of_node(s, row);
@@ -494,7 +495,7 @@ static int check_new_lease(const struct statd *s, const struct alloc_row *row,
 }
 
 /* Puts the lease into the row, whose link stays without it. */
-static int store_new_lease(struct goal *g, struct allocation *a,
+[[nodiscard]] static int store_new_lease(struct goal *g, struct allocation *a,
 	const struct address_result *lease, struct err *err)
 {
 	struct device_config config;

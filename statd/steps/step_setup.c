@@ -51,8 +51,8 @@ static void call_manager(
 /* --- setting up --------------------------------------------------------------------------- */
 
 /* Returns 1 if the call is repeated. */
-static int take_device(struct goal *g, struct allocation *a, const struct device_result *result,
-	struct err *err)
+[[nodiscard]] static int take_device(struct goal *g, struct allocation *a,
+	const struct device_result *result, struct err *err)
 {
 	struct alloc_row row;
 

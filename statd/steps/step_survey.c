@@ -88,8 +88,8 @@ int address_refuse(const struct goal *g, const struct allocation *a, size_t i, c
 	return err_advise(err, "Choose a free address.");
 }
 
-static int replace(struct goal *g, struct allocation *a, const struct address_pool *pool,
-	size_t i, struct err *err)
+[[nodiscard]] static int replace(struct goal *g, struct allocation *a,
+	const struct address_pool *pool, size_t i, struct err *err)
 {
 	struct address_swap swap = {.at = i, .search_ms = now_ms() - a->search.since_ms};
 	struct statd *s = g->s;
@@ -144,7 +144,7 @@ static bool is_on_same_wire(const struct alloc_row *a, const struct alloc_row *b
 }
 
 /* Returns 1 if other hosts need not be asked for the address. */
-static int check_static(struct goal *g, struct allocation *a, size_t i,
+[[nodiscard]] static int check_static(struct goal *g, struct allocation *a, size_t i,
 	const struct device_survey_result *survey, struct err *err)
 {
 	const struct alloc_row *row = allocation_row(g, a);

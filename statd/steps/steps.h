@@ -19,7 +19,8 @@ step_fn step_begin_free, step_delete; /* for all */
 
 /* For the answer to a call that may be unfinished; NULL: it is done. Has the step repeated and returns 1, or fails if that has
  * taken too long. */
-int step_repeat(struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
+[[nodiscard]] int step_repeat(
+	struct goal *g, struct allocation *a, const char *unfinished, struct err *err);
 
 /* step_check.c: the names in a sandbox */
 step_fn step_check;
@@ -104,15 +105,15 @@ const char *address_at(const struct goal *g, const struct allocation *a, size_t 
 /* Whether the user has chosen that address. */
 bool address_is_static(const struct goal *g, const struct allocation *a, size_t i);
 /* Replaces an address of a pool that is taken; why: "the node has it". Fails if the source has no other one now. */
-int address_skip(
+[[nodiscard]] int address_skip(
 	struct goal *g, struct allocation *a, size_t i, const char *why, struct err *err);
 /* For a static address that is taken, which stays. */
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why);
 /* Whether the static address is refused if another host has it. */
 bool address_must_be_free(const struct goal *g, const struct allocation *a, size_t i);
 /* Fills err, and returns -1. */
-int address_refuse(const struct goal *g, const struct allocation *a, size_t i, const char *why,
-	struct err *err);
+[[nodiscard]] int address_refuse(const struct goal *g, const struct allocation *a, size_t i,
+	const char *why, struct err *err);
 /* Gives hosts more time for an address that one of them has answered for in an earlier try. */
 void address_choose_pace(const struct goal *g, struct allocation *a);
 /* Whether the node is asked if it knows the row's MAC address as another's. */
@@ -126,7 +127,8 @@ void address_probe_resume(struct goal *g, struct allocation *a);
 /* step_dhcp.c */
 step_fn step_visit, step_visit_attach, step_packet_socket, step_lease, step_release, step_renew;
 /* Fails unless the device of this row can have an address from its DHCP pool now. */
-int dhcp_check(const struct statd *s, const struct alloc_row *row, struct err *err);
+[[nodiscard]] int dhcp_check(
+	const struct statd *s, const struct alloc_row *row, struct err *err);
 /* One of these follows the probe of a new lease: the first if no host has answered. The second fails the goal with
  * `failure` if it has declined too many addresses. */
 void dhcp_use_lease(struct goal *g, struct allocation *a);

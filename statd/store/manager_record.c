@@ -25,7 +25,7 @@ static RECORD(rec_file, struct manager_file, "record", NULL, "the record of a ma
 		"of the kernel"),
 	REC_PACKED(struct manager_file, record, "record", REC_REQUIRED, "the manager's own"));
 
-static int load(int fd, struct manager_file *ret, struct err *err)
+[[nodiscard]] static int load(int fd, struct manager_file *ret, struct err *err)
 {
 	json_error_t error;
 	json_auto_t *tree = json_loadfd(fd, 0, &error);

@@ -12,5 +12,5 @@
 /* The caller frees it. NULL: there is none of this boot, or it cannot be read, which is logged. */
 struct packed *manager_record_read(const struct records *r, const struct manager_type *manager);
 /* NULL removes it. */
-int manager_record_write(const struct records *r, const struct manager_type *manager,
-	const struct packed *record, struct err *err);
+[[nodiscard]] int manager_record_write(const struct records *r,
+	const struct manager_type *manager, const struct packed *record, struct err *err);

@@ -59,7 +59,7 @@ static bool state_fits(const struct alloc_row *row)
 	return row->state.set && (state_is_unfinished(state) || needs_sandbox == (row->sandbox_id && *row->sandbox_id));
 }
 
-static int check_record(const void *rec, struct err *err)
+[[nodiscard]] static int check_record(const void *rec, struct err *err)
 {
 	const struct claim_record *record = rec;
 
@@ -91,7 +91,7 @@ REC_DESC(rec_claim_record, struct claim_record, "claim record", record_fields, c
 
 /* --- opening ------------------------------------------------------------------------------ */
 
-static int read_boot_id(char out[static BOOT_ID_SIZE], struct err *err)
+[[nodiscard]] static int read_boot_id(char out[static BOOT_ID_SIZE], struct err *err)
 {
 	cleanup_close int fd = open(BOOT_ID, O_RDONLY | O_CLOEXEC);
 	ssize_t n = fd < 0 ? -1 : read(fd, out, BOOT_ID_SIZE - 1);
@@ -106,7 +106,7 @@ static int read_boot_id(char out[static BOOT_ID_SIZE], struct err *err)
 
 /* As root for another user: what a start under another user left is taken over with it. A directory that has become
  * read-only stays as it is, so that statd starts and looks after the running pods. */
-static int give_to(int fd, const struct identity *owner, gid_t reader, mode_t mode,
+[[nodiscard]] static int give_to(int fd, const struct identity *owner, gid_t reader, mode_t mode,
 	const char *what, struct err *err)
 {
 	if (geteuid() == 0 && fchown(fd, owner->uid, reader) < 0 && errno != EROFS)
@@ -116,7 +116,7 @@ static int give_to(int fd, const struct identity *owner, gid_t reader, mode_t mo
 	return 0;
 }
 
-static int open_dir(int at, const char *path, const struct identity *owner, gid_t reader,
+[[nodiscard]] static int open_dir(int at, const char *path, const struct identity *owner, gid_t reader,
 	mode_t mode, struct err *err)
 {
 	cleanup_close int fd = -1;
@@ -132,7 +132,7 @@ static int open_dir(int at, const char *path, const struct identity *owner, gid_
 }
 
 /* Calls each(ctx, dir, entry) for the entries of a directory that do not begin with a dot. */
-static int for_each_entry(int dir,
+[[nodiscard]] static int for_each_entry(int dir,
 	void (*each)(void *ctx, int dir, const char *entry), void *ctx, struct err *err)
 {
 	cleanup_strlist struct strlist entries = {};
@@ -153,7 +153,7 @@ static void take_over(void *ctx, int dir, const char *entry)
 			entry);
 }
 
-static int take_over_all(struct records *r, const struct identity *owner, struct err *err)
+[[nodiscard]] static int take_over_all(struct records *r, const struct identity *owner, struct err *err)
 {
 	struct identity copy = *owner;
 
@@ -165,7 +165,7 @@ static int take_over_all(struct records *r, const struct identity *owner, struct
 	return for_each_entry(r->pods_fd, take_over, &copy, err);
 }
 
-static int open_dirs(struct records *r, const char *path, const struct identity *owner,
+[[nodiscard]] static int open_dirs(struct records *r, const char *path, const struct identity *owner,
 	gid_t reader, struct err *err)
 {
 	r->dir_fd = open_dir(AT_FDCWD, path, owner, reader, 0750, err);
@@ -185,7 +185,7 @@ static bool needs_owner(const char *path)
 	return geteuid() == 0 && access(path, R_OK | W_OK | X_OK) < 0 && (errno == EACCES || errno == EROFS);
 }
 
-static int open_dirs_as_owner(struct records *r, const char *path, const struct identity *owner,
+[[nodiscard]] static int open_dirs_as_owner(struct records *r, const char *path, const struct identity *owner,
 	gid_t reader, struct err *err)
 {
 	const gid_t own = getegid();
@@ -235,7 +235,7 @@ void records_close(struct records *r)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-static int read_file(int dir, const char *name, size_t max, struct buf *to, struct err *err)
+[[nodiscard]] static int read_file(int dir, const char *name, size_t max, struct buf *to, struct err *err)
 {
 	cleanup_close int fd = openat(dir, name, O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK);
 	struct stat st;
@@ -275,7 +275,7 @@ static struct mp_text last_version(const struct buf *text)
 	return (struct mp_text){text->data + begin, end - begin};
 }
 
-static int decode_version(struct mp_text line, struct claim_record *ret, struct err *err)
+[[nodiscard]] static int decode_version(struct mp_text line, struct claim_record *ret, struct err *err)
 {
 	json_error_t where;
 	json_auto_t *tree = json_loadb(line.v, line.len, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &where);
@@ -289,7 +289,7 @@ static int decode_version(struct mp_text line, struct claim_record *ret, struct 
 	return 0;
 }
 
-static int check_read(const struct claim_record *record, const char *uid, struct err *err)
+[[nodiscard]] static int check_read(const struct claim_record *record, const char *uid, struct err *err)
 {
 	for (size_t i = 0; i < record->devices.n; i++)
 		if (!state_fits(&record->devices.v[i]))
@@ -299,7 +299,7 @@ static int check_read(const struct claim_record *record, const char *uid, struct
 	return 0;
 }
 
-static int parse_record(
+[[nodiscard]] static int parse_record(
 	const struct buf *text, const char *uid, struct claim_record *ret, struct err *err)
 {
 	if (decode_version(last_version(text), ret, err) < 0)
@@ -330,7 +330,7 @@ static void salvage_devices(const struct buf *text, struct strlist *ret)
 	}
 }
 
-static int load_record(int dir, const char *file, const char *uid, struct claim_record *ret,
+[[nodiscard]] static int load_record(int dir, const char *file, const char *uid, struct claim_record *ret,
 	struct strlist *ret_devices, struct err *err)
 {
 	cleanup_buf struct buf text = BUF_INIT;
@@ -388,7 +388,7 @@ static void remove_entry(void *ctx UNUSED, int dir, const char *entry)
 
 /* Whether the directory's records are of this boot: 1 or 0; one without the file has none that count: it is
  * new, or its first restore was not completed. Then *ret_other says whether they are another's. */
-static int is_of_this_boot(struct records *r, bool *ret_other, struct err *err)
+[[nodiscard]] static int is_of_this_boot(struct records *r, bool *ret_other, struct err *err)
 {
 	cleanup_buf struct buf id = BUF_INIT;
 
@@ -453,7 +453,7 @@ static char *file_of(const char *uid)
 }
 
 /* 1: there is no file yet, or it would be more than a page. */
-static int append(int dir, const char *file, const struct buf *line, struct err *err)
+[[nodiscard]] static int append(int dir, const char *file, const struct buf *line, struct err *err)
 {
 	cleanup_close int fd = -1;
 	struct stat st;

@@ -56,7 +56,7 @@ struct records {
 
 /* For the privileged phase of a start: creates the directories, or changes the owner of existing
  * ones, for owner (ignored unless root) and reader, a group; (gid_t)-1 does not change the group. */
-int records_open(struct records *r, const char *path, const struct identity *owner,
+[[nodiscard]] int records_open(struct records *r, const char *path, const struct identity *owner,
 	gid_t reader, struct err *err);
 void records_close(struct records *r);
 
@@ -68,22 +68,22 @@ struct records_visitor {
 	void (*broken)(void *ctx, const char *uid, const struct strlist *devices,
 		const struct err *err);
 };
-int records_read(struct records *r, const struct records_visitor *v, void *ctx, struct err *err);
+[[nodiscard]] int records_read(struct records *r, const struct records_visitor *v, void *ctx, struct err *err);
 /* Whether the directory has all allocations of this boot. Can be called before records_read(). */
 bool records_are_current(struct records *r);
-int records_set_complete(struct records *r, struct err *err);
+[[nodiscard]] int records_set_complete(struct records *r, struct err *err);
 
 /* Writes a new version of the claim's record. */
-int records_write(const struct records *r, const struct claim_record *record, struct err *err);
+[[nodiscard]] int records_write(const struct records *r, const struct claim_record *record, struct err *err);
 /* Succeeds if there is none. */
 /* Fails if its file system is full or read-only. */
-int records_check_space(const struct records *r, struct err *err);
-int records_remove(const struct records *r, const char *uid, struct err *err);
+[[nodiscard]] int records_check_space(const struct records *r, struct err *err);
+[[nodiscard]] int records_remove(const struct records *r, const char *uid, struct err *err);
 /* Whether the claim has a record, readable or not. */
 bool records_has(const struct records *r, const char *uid);
 
 /* Create and remove a pod's mark. Both can be repeated. */
-int records_pod_add(const struct records *r, const char *pod_uid, struct err *err);
+[[nodiscard]] int records_pod_add(const struct records *r, const char *pod_uid, struct err *err);
 void records_pod_remove(const struct records *r, const char *pod_uid);
 /* Removes the marks for which keep() returns false. */
 void records_pods_prune(

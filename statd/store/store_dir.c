@@ -121,7 +121,7 @@ static char *status_name(const char *file, size_t n_claims, const json_t *claim)
 }
 
 /* *ret: a list of the file's claims and pods, or of its only object. */
-static int read_objects(const struct store_dir *s, const char *file, const struct json_mask *mask,
+[[nodiscard]] static int read_objects(const struct store_dir *s, const char *file, const struct json_mask *mask,
 	json_t **ret, struct err *err)
 {
 	cleanup_free char *path = xasprintf("%s/%s", s->path, file);
@@ -145,7 +145,7 @@ static int read_objects(const struct store_dir *s, const char *file, const struc
 }
 
 /* *ret: NULL if the file has no claim. */
-static int read_status(const struct store_dir *s, const char *file, json_t **ret, struct err *err)
+[[nodiscard]] static int read_status(const struct store_dir *s, const char *file, json_t **ret, struct err *err)
 {
 	json_auto_t *objects = NULL;
 
@@ -157,7 +157,7 @@ static int read_status(const struct store_dir *s, const char *file, json_t **ret
 
 /* Puts what the status file says into the claim: its entries, and of the claim's own file those
  * of other drivers. */
-static int merge_status(
+[[nodiscard]] static int merge_status(
 	const struct store_dir *s, const char *name, json_t *claim, struct err *err)
 {
 	json_t *status = json_object_get(claim, "status"), *devices;
@@ -178,7 +178,7 @@ static int merge_status(
 }
 
 /* Calls each(ctx, file) for files that `is`, until it returns true. */
-static int each_file(const struct store_dir *s, bool (*is)(const char *name),
+[[nodiscard]] static int each_file(const struct store_dir *s, bool (*is)(const char *name),
 	bool (*each)(void *ctx, const char *file), void *ctx, struct err *err)
 {
 	cleanup_strlist struct strlist files = {};
@@ -264,7 +264,7 @@ static void add_creation_time(const struct store_dir *s, const char *file, json_
 	(void)json_object_set_new(json_object_get(claim, "metadata"), "creationTimestamp", json_string(time));
 }
 
-static int load_claim(const struct store_dir *s, const char *namespace, const char *name,
+[[nodiscard]] static int load_claim(const struct store_dir *s, const char *namespace, const char *name,
 	char **ret_status_file, json_t **ret, struct err *err)
 {
 	struct search search = {.store = s, .namespace = namespace, .name = name};
@@ -405,7 +405,7 @@ static void dir_get_pod(struct store *base, const char *namespace, const char *n
 	answer_about(base, namespace, name, cb, ctx)->is_of_pod = true;
 }
 
-static int write_json(
+[[nodiscard]] static int write_json(
 	struct store_dir *s, const char *file, const json_t *object, struct err *err)
 {
 	cleanup_free char *text = json_dumps(object, JSON_INDENT(2));
@@ -416,7 +416,7 @@ static int write_json(
 	return 0;
 }
 
-static int write_claim_status(struct store_dir *s, const struct claim_ref *ref,
+[[nodiscard]] static int write_claim_status(struct store_dir *s, const struct claim_ref *ref,
 	const char *driver_name, const json_t *devices, struct err *err)
 {
 	cleanup_free char *name = NULL;
@@ -499,7 +499,7 @@ static void dir_remove_status(struct store *base, const struct claim_ref *claim,
 	a->err = removal.err;
 }
 
-static int dir_add_claim(struct store *base, const json_t *claim, struct err *err)
+[[nodiscard]] static int dir_add_claim(struct store *base, const json_t *claim, struct err *err)
 {
 	cleanup_free char *file = xasprintf("%s_%s.json", metadata_text(claim, "namespace"),
 		metadata_text(claim, "name"));

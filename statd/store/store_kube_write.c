@@ -92,7 +92,7 @@ static bool has_ours(const struct write *w, const json_t *devices)
 }
 
 /* A field whose feature is switched off is dropped by the server without an error. */
-static int check_kept(const struct write *w, const json_t *answer, struct err *err)
+[[nodiscard]] static int check_kept(const struct write *w, const json_t *answer, struct err *err)
 {
 	const json_t *kept = json_object_get(json_object_get(answer, "status"), "devices");
 

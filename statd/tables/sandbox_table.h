@@ -43,7 +43,7 @@ struct sandbox *sandbox_get(struct sandboxes *all, const char *id);
  * otherwise ERR_CONFLICT: as long as it has a device its namespace cannot change. If
  * duplicating fails, that is an error too, because without the descriptor no device could be
  * returned to the host. */
-int sandbox_put(struct sandboxes *all, const char *id, int netns_fd, struct err *err);
+[[nodiscard]] int sandbox_put(struct sandboxes *all, const char *id, int netns_fd, struct err *err);
 /* The ID of another sandbox with the same namespace, borrowed, or NULL. */
 const char *sandbox_of_netns(const struct sandboxes *all, const char *id, int netns_fd);
 /* The descriptor, borrowed as long as a row names the sandbox; -1 if it is unknown. */

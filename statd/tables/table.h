@@ -71,8 +71,8 @@ size_t table_count(const struct table *table);
 /* Both always take ownership of the contents of rec and leave rec zeroed. insert: ERR_CONFLICT
  * if the key exists. update: ERR_NOT_FOUND if it does not exist; 1 if the record is equal to
  * the present one: then nothing changes and watchers are not notified. */
-int table_insert(struct table *table, void *rec, struct err *err);
-int table_update(struct table *table, void *rec, struct err *err);
+[[nodiscard]] int table_insert(struct table *table, void *rec, struct err *err);
+[[nodiscard]] int table_update(struct table *table, void *rec, struct err *err);
 /* Returns whether the row existed. */
 bool table_delete(struct table *table, const char *key);
 

@@ -132,7 +132,7 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 }
 
 /* Fails if the pod's address or link is no longer what its network gives. A held row is left to its prepare or attach. */
-static int check_what_is_kept(
+[[nodiscard]] static int check_what_is_kept(
 	const struct statd *s, const struct alloc_row *row, struct err *err)
 {
 	cleanup_free char *why = NULL;

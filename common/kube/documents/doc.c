@@ -158,7 +158,7 @@ static const json_t *find_too_deep(const json_t *node, unsigned depth)
 	return found;
 }
 
-static int refuse_repaired(const struct doc *doc, struct err *err)
+[[nodiscard]] static int refuse_repaired(const struct doc *doc, struct err *err)
 {
 	const char *at = strstr(doc->text.data, TEXT_REPLACEMENT);
 	struct json_text_lines lines = lines_of(doc);
@@ -169,7 +169,7 @@ static int refuse_repaired(const struct doc *doc, struct err *err)
 		doc->name, json_text_line(&lines, at));
 }
 
-static int parse_text(struct doc *doc, bool was_repaired, struct err *err)
+[[nodiscard]] static int parse_text(struct doc *doc, bool was_repaired, struct err *err)
 {
 	const json_t *too_deep;
 	json_error_t why;

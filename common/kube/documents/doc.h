@@ -29,7 +29,7 @@ struct doc_text {
  *
  * With a mask and an owner (json_mask.h; else NULL) the document is what stays. What would be
  * refused of a value or a key is refused only there, a text without syntax everywhere. */
-int doc_parse(const struct doc_text *in, const struct json_mask *mask, const char *owner,
+[[nodiscard]] int doc_parse(const struct doc_text *in, const struct json_mask *mask, const char *owner,
 	struct doc **ret, struct err *err);
 void doc_free(struct doc *doc); /* NULL is fine */
 

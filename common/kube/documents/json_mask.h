@@ -53,5 +53,5 @@ struct json_mask {
 
 /* Appends the masked text to *ret. Lines are kept, columns where no stub comes before.
  * ERR_INVALID when text is not one JSON value. */
-int json_mask_text(const struct json_mask *mask, const char *owner, const char *text,
+[[nodiscard]] int json_mask_text(const struct json_mask *mask, const char *owner, const char *text,
 	size_t len, struct buf *ret, struct err *err);

@@ -113,7 +113,7 @@ static const struct shape *shape_of_member(const struct shape *container, const 
 	return NULL;
 }
 
-static int check_value(
+[[nodiscard]] static int check_value(
 	struct json_text value, const struct shape *shape, const char *path, struct err *err)
 {
 	struct json_text_walk walk;

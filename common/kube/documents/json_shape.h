@@ -27,9 +27,10 @@ struct shape {
 };
 
 /* Checks that text is one JSON value. ERR_INVALID has the line and column of the mistake. */
-int shape_parse(const char *text, struct json_text *ret, struct err *err);
+[[nodiscard]] int shape_parse(const char *text, struct json_text *ret, struct err *err);
 /* Checks the types of an object's members. ERR_INVALID has the path of the first wrong one. */
-int shape_check(struct json_text object, const struct shape *members, struct err *err);
+[[nodiscard]] int shape_check(
+	struct json_text object, const struct shape *members, struct err *err);
 
 /* Returns the last member with this name; its length is 0 if there is none. */
 struct json_text shape_get(struct json_text object, const char *name);

@@ -170,7 +170,8 @@ struct header {
 	struct json_text kind, api_version, items;
 };
 
-static int read_header(struct json_text object, struct header *ret, struct err *err)
+[[nodiscard]] static int read_header(
+	struct json_text object, struct header *ret, struct err *err)
 {
 	const struct {
 		const char *name;
@@ -284,7 +285,7 @@ static void add_value(struct reading *r, struct json_text value,
 
 /* --- files -------------------------------------------------------------------------------- */
 
-static int parse(struct manifest *m, struct buf *text, struct err *err)
+[[nodiscard]] static int parse(struct manifest *m, struct buf *text, struct err *err)
 {
 	const int replaced = text_to_utf8(m->name, text, err);
 	struct reading r = {
@@ -313,7 +314,7 @@ int manifest_parse(
 	return parse(ret, &copy, err);
 }
 
-static int read_fd(int fd, size_t max_bytes, struct manifest *m, struct err *err)
+[[nodiscard]] static int read_fd(int fd, size_t max_bytes, struct manifest *m, struct err *err)
 {
 	cleanup_buf struct buf text = BUF_INIT;
 

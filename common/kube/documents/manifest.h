@@ -41,21 +41,21 @@ struct manifest {
 
 /* These fail if the file cannot be read or exceeds a limit; documents with mistakes are no
  * failure. Call manifest_fini() in any case. */
-int manifest_parse(
+[[nodiscard]] int manifest_parse(
 	const char *name, const char *text, size_t len, struct manifest *ret, struct err *err);
 /* For daemons: a regular file of at most DOC_MAX_BYTES. ERR_NOT_FOUND if there is none. */
-int manifest_read(const char *path, struct manifest *ret, struct err *err);
+[[nodiscard]] int manifest_read(const char *path, struct manifest *ret, struct err *err);
 /* For commands: also a pipe, and standard input as "-". */
-int manifest_read_input(const char *path, struct manifest *ret, struct err *err);
+[[nodiscard]] int manifest_read_input(const char *path, struct manifest *ret, struct err *err);
 /* Reads the next file from standard input: its size in bytes on a line, then its content. name is for messages. */
-int manifest_read_framed(const char *name, struct manifest *ret, struct err *err);
+[[nodiscard]] int manifest_read_framed(const char *name, struct manifest *ret, struct err *err);
 void manifest_fini(struct manifest *m);
 #define cleanup_manifest __attribute__((cleanup(manifest_fini)))
 
 /* Fails with the first mistake, or if the file has no object. */
-int manifest_check(const struct manifest *m, struct err *err);
+[[nodiscard]] int manifest_check(const struct manifest *m, struct err *err);
 /* Parses an object; see doc_parse(). The document does not depend on m. */
-int manifest_open(const struct manifest *m, const struct manifest_object *object,
+[[nodiscard]] int manifest_open(const struct manifest *m, const struct manifest_object *object,
 	const struct json_mask *mask, const char *owner, struct doc **ret, struct err *err);
 /* The only object that has one of these kinds, or else the file's only object, whose kind the
  * caller then refuses. kinds ends with NULL. Calls manifest_check() first. NULL: err says which

@@ -38,13 +38,13 @@ static void cleanup_event_p(yaml_event_t *event)
 
 /* --- errors ------------------------------------------------------------------------------- */
 
-static int wrap_at(const struct yaml *y, const yaml_mark_t *mark, struct err *err)
+[[nodiscard]] static int wrap_at(const struct yaml *y, const yaml_mark_t *mark, struct err *err)
 {
 	return err_wrap(err, "%zu:%zu", y->in->first_line + mark->line, mark->column + 1);
 }
 
 /* The message begins with line and column. */
-static int refuse_at(const struct yaml *y, const yaml_mark_t *mark, struct err *err,
+[[nodiscard]] static int refuse_at(const struct yaml *y, const yaml_mark_t *mark, struct err *err,
 	const char *fmt, ...) __attribute__((format(printf, 4, 5), cold));
 
 static int refuse_at(
@@ -58,7 +58,7 @@ static int refuse_at(
 	return wrap_at(y, mark, err);
 }
 
-static int name_file(const char *name, const char *refusal, struct err *err)
+[[nodiscard]] static int name_file(const char *name, const char *refusal, struct err *err)
 {
 	struct err named;
 
@@ -110,7 +110,7 @@ static bool has_no_break_space(const struct yaml *y, size_t line)
 	return memmem(at, (size_t)(line_start(y, line + 1) - at), "\xc2\xa0", 2);
 }
 
-static int refuse_syntax(const struct yaml *y, struct err *err)
+[[nodiscard]] static int refuse_syntax(const struct yaml *y, struct err *err)
 {
 	const yaml_parser_t *p = &y->parser;
 	yaml_mark_t mark = p->problem_mark;
@@ -127,7 +127,7 @@ static int refuse_syntax(const struct yaml *y, struct err *err)
 	return refuse_at(y, &mark, err, "%s", problem);
 }
 
-static int next_event(struct yaml *y, yaml_event_t *ret, struct err *err)
+[[nodiscard]] static int next_event(struct yaml *y, yaml_event_t *ret, struct err *err)
 {
 	if (yaml_parser_parse(&y->parser, ret))
 		return 0;
@@ -136,7 +136,7 @@ static int next_event(struct yaml *y, yaml_event_t *ret, struct err *err)
 }
 
 /* Accounts for bytes that the text does not have itself. */
-static int spend(struct yaml *y, const yaml_mark_t *mark, size_t bytes, struct err *err)
+[[nodiscard]] static int spend(struct yaml *y, const yaml_mark_t *mark, size_t bytes, struct err *err)
 {
 	if (bytes <= *y->in->spare_bytes) {
 		*y->in->spare_bytes -= bytes;
@@ -181,7 +181,7 @@ static char *on_one_line(const struct yaml *y, size_t from)
 }
 
 /* In the place of a value that is refused for what err says. */
-static int put_refused(struct yaml *y, const yaml_mark_t *mark, struct err *err)
+[[nodiscard]] static int put_refused(struct yaml *y, const yaml_mark_t *mark, struct err *err)
 {
 	cleanup_buf struct buf why = BUF_INIT;
 
@@ -222,7 +222,7 @@ static const char *anchor_of(const yaml_event_t *e)
 }
 
 /* The node was written from this offset on. */
-static int keep_anchor(struct yaml *y, const yaml_event_t *e, size_t from, struct err *err)
+[[nodiscard]] static int keep_anchor(struct yaml *y, const yaml_event_t *e, size_t from, struct err *err)
 {
 	cleanup_free char *text = NULL;
 
@@ -235,7 +235,7 @@ static int keep_anchor(struct yaml *y, const yaml_event_t *e, size_t from, struc
 	return 0;
 }
 
-static int put_alias(struct yaml *y, const yaml_event_t *e, struct err *err)
+[[nodiscard]] static int put_alias(struct yaml *y, const yaml_event_t *e, struct err *err)
 {
 	const char *name = (const char *)e->data.alias.anchor;
 	const json_t *text = json_object_get(y->anchors, name);
@@ -285,7 +285,7 @@ static bool fits_tag(const yaml_event_t *e, const json_t *value)
 	return has_tag(e, "bool") ? json_is_boolean(value) : json_is_null(value);
 }
 
-static int parse_scalar(const yaml_event_t *e, json_t **ret, struct err *err)
+[[nodiscard]] static int parse_scalar(const yaml_event_t *e, json_t **ret, struct err *err)
 {
 	if (memchr(scalar_text(e), '\0', e->data.scalar.length))
 		return err_set(err, ERR_INVALID, "a NUL byte in a text");
@@ -303,7 +303,7 @@ static int parse_scalar(const yaml_event_t *e, json_t **ret, struct err *err)
 	return err_set(err, ERR_INVALID, "\"%.64s\" is not of the type that its tag names", scalar_text(e));
 }
 
-static int put_scalar(struct yaml *y, const yaml_event_t *e, struct err *err)
+[[nodiscard]] static int put_scalar(struct yaml *y, const yaml_event_t *e, struct err *err)
 {
 	json_t *value = NULL;
 
@@ -317,16 +317,16 @@ static int put_scalar(struct yaml *y, const yaml_event_t *e, struct err *err)
 
 /* --- sequences ---------------------------------------------------------------------------- */
 
-static int put_node(struct yaml *y, const yaml_event_t *e, unsigned depth, struct err *err);
+[[nodiscard]] static int put_node(struct yaml *y, const yaml_event_t *e, unsigned depth, struct err *err);
 
-static int put_next_node(struct yaml *y, unsigned depth, struct err *err)
+[[nodiscard]] static int put_next_node(struct yaml *y, unsigned depth, struct err *err)
 {
 	cleanup_event yaml_event_t e = {};
 
 	return next_event(y, &e, err) < 0 ? -1 : put_node(y, &e, depth, err);
 }
 
-static int put_sequence(struct yaml *y, unsigned depth, struct err *err)
+[[nodiscard]] static int put_sequence(struct yaml *y, unsigned depth, struct err *err)
 {
 	const char *separator = "[";
 
@@ -388,7 +388,7 @@ static struct json_text text_of(const char *text)
 }
 
 /* kubectl lets a merge replace the keys before it, and YAML's specification does not. */
-static int refuse_replaced(struct yaml *y, struct mapping *m, const yaml_mark_t *mark,
+[[nodiscard]] static int refuse_replaced(struct yaml *y, struct mapping *m, const yaml_mark_t *mark,
 	struct json_text object, struct err *err)
 {
 	struct json_text_walk walk = json_text_walk(object);
@@ -408,7 +408,7 @@ static int refuse_replaced(struct yaml *y, struct mapping *m, const yaml_mark_t 
 }
 
 /* A mistake here is not deferred: a mask would remove it with the key "<<". */
-static int read_merge(
+[[nodiscard]] static int read_merge(
 	struct yaml *y, struct mapping *m, const yaml_mark_t *mark, unsigned depth, struct err *err)
 {
 	cleanup_event yaml_event_t e = {};
@@ -484,7 +484,7 @@ static bool is_merge_key(const yaml_event_t *e)
 
 /* 1: there was one; 0: it is the mapping's end. A key that is refused is written once more, with the
  * reason as its value. */
-static int put_member(struct yaml *y, struct mapping *m, unsigned depth, struct err *err)
+[[nodiscard]] static int put_member(struct yaml *y, struct mapping *m, unsigned depth, struct err *err)
 {
 	cleanup_event yaml_event_t e = {};
 	cleanup_free char *key = NULL;
@@ -510,7 +510,7 @@ static int put_member(struct yaml *y, struct mapping *m, unsigned depth, struct 
 	return put_refused(y, &e.start_mark, err) < 0 ? -1 : 1;
 }
 
-static int put_mapping(struct yaml *y, unsigned depth, struct err *err)
+[[nodiscard]] static int put_mapping(struct yaml *y, unsigned depth, struct err *err)
 {
 	struct mapping m = {.keys = json_object()};
 	int r;
@@ -549,7 +549,7 @@ static int put_node(struct yaml *y, const yaml_event_t *e, unsigned depth, struc
 	return r < 0 ? -1 : keep_anchor(y, e, from, err);
 }
 
-static int put_documents(struct yaml *y, struct err *err)
+[[nodiscard]] static int put_documents(struct yaml *y, struct err *err)
 {
 	for (;;) {
 		cleanup_event yaml_event_t e = {};
@@ -570,7 +570,7 @@ static int put_documents(struct yaml *y, struct err *err)
 /* libyaml compares each with all before it, which takes hours for a document full of them, and
  * kubectl does not take them. A line may end in any of YAML 1.1's breaks, some of which
  * are not ASCII. */
-static int refuse_tag_directives(const struct yaml *y, struct err *err)
+[[nodiscard]] static int refuse_tag_directives(const struct yaml *y, struct err *err)
 {
 	static const char directive[] = "%TAG";
 	const char *end = y->in->text + y->in->len, *at = y->in->text;

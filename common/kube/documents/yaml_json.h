@@ -22,6 +22,6 @@ struct yaml_text {
 /* Appends a value for each document to *ret. A value or key that is refused does not end the
  * conversion, for a mask may remove it: yaml_json_check() finds those that are left. Returns 1 and
  * fills err if the spare bytes are used up. */
-int yaml_json(const struct yaml_text *in, struct buf *ret, struct err *err);
+[[nodiscard]] int yaml_json(const struct yaml_text *in, struct buf *ret, struct err *err);
 /* ERR_INVALID: a value that was refused is in the text. */
-int yaml_json_check(const char *name, const char *json, size_t len, struct err *err);
+[[nodiscard]] int yaml_json_check(const char *name, const char *json, size_t len, struct err *err);

@@ -78,7 +78,7 @@ static bool is_not_finite(const char *s)
 	return IS_ONE_OF(skip_sign(s), ".inf", ".Inf", ".INF", ".nan", ".NaN", ".NAN");
 }
 
-static int parse_int(const char *s, const char *digits, int base, json_t **ret, struct err *err)
+[[nodiscard]] static int parse_int(const char *s, const char *digits, int base, json_t **ret, struct err *err)
 {
 	cleanup_free char *plain = xasprintf("%s%s", *s == '-' ? "-" : "", digits);
 	long long v;
@@ -95,7 +95,7 @@ static int parse_int(const char *s, const char *digits, int base, json_t **ret, 
 	return 0;
 }
 
-static int parse_float(const char *s, json_t **ret, struct err *err)
+[[nodiscard]] static int parse_float(const char *s, json_t **ret, struct err *err)
 {
 	const double v = strtod(s, NULL);
 
@@ -106,7 +106,7 @@ static int parse_float(const char *s, json_t **ret, struct err *err)
 }
 
 /* Returns 1 if it is no number. */
-static int parse_number(const char *s, json_t **ret, struct err *err)
+[[nodiscard]] static int parse_number(const char *s, json_t **ret, struct err *err)
 {
 	cleanup_free char *plain = NULL;
 	const char *digits = NULL;

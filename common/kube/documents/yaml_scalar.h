@@ -9,4 +9,4 @@
 
 /* *ret is the caller's. ERR_INVALID for a number that JSON cannot hold, or that is octal and
  * looks decimal. */
-int yaml_scalar_parse(const char *text, json_t **ret, struct err *err);
+[[nodiscard]] int yaml_scalar_parse(const char *text, json_t **ret, struct err *err);

@@ -38,7 +38,7 @@ struct address_pool {
 	bool is_network; /* no field: it has the addresses of the network of its name */
 };
 
-int check_address_space(const char *text, struct err *err);
+[[nodiscard]] int check_address_space(const char *text, struct err *err);
 
 /* The fields that a network has too, and passes on unchanged. in: the path to the address pool in s,
  * with its dot. */

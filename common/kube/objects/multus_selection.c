@@ -38,7 +38,7 @@ void selections_fini(struct selections *s)
 }
 
 /* Takes the strings of item. */
-static int add(struct selections *s, struct selection *item, struct err *err)
+[[nodiscard]] static int add(struct selections *s, struct selection *item, struct err *err)
 {
 	if (s->n == MULTUS_MAX_NETWORKS) {
 		selection_fini(item);
@@ -64,7 +64,7 @@ static size_t space_len(const char *text)
 }
 
 /* NULL and "" are valid: Multus chooses the name then. */
-static int check_interface(const char *name, struct err *err)
+[[nodiscard]] static int check_interface(const char *name, struct err *err)
 {
 	bool is_valid = !name || (strlen(name) < IFNAMSIZ && !strpbrk(name, "/:") && !str_equal(name, ".") &&
 					 !str_equal(name, ".."));
@@ -105,7 +105,7 @@ static bool is_label(const char *text)
 	return len > 0 && strspn(text, with_dash) == len && strchr(plain, text[0]) && strchr(plain, text[len - 1]);
 }
 
-static int check_short(const struct selection *s, struct err *err)
+[[nodiscard]] static int check_short(const struct selection *s, struct err *err)
 {
 	if (!*s->name)
 		return err_set(err, ERR_INVALID, "names no network: there is a comma too many");
@@ -116,7 +116,7 @@ static int check_short(const struct selection *s, struct err *err)
 }
 
 /* "namespace/name@interface" */
-static int parse_short_item(const char *item, const char *namespace, struct selections *ret, struct err *err)
+[[nodiscard]] static int parse_short_item(const char *item, const char *namespace, struct selections *ret, struct err *err)
 {
 	const char *slash = strchr(item, '/'), *name = slash ? slash + 1 : item, *at = strchr(name, '@');
 	struct selection s = {};
@@ -139,7 +139,7 @@ static int parse_short_item(const char *item, const char *namespace, struct sele
 	return add(ret, &s, err);
 }
 
-static int parse_short(const char *text, const char *namespace, struct selections *ret, struct err *err)
+[[nodiscard]] static int parse_short(const char *text, const char *namespace, struct selections *ret, struct err *err)
 {
 	for (size_t n = 1;; n++) {
 		const size_t len = strcspn(text, ",");
@@ -173,7 +173,7 @@ static bool is_hardware_address(const char *text)
 	return digits == 12 || digits == 16 || digits == 40;
 }
 
-static int check_hardware_address(struct json_text object, const char *member, struct err *err)
+[[nodiscard]] static int check_hardware_address(struct json_text object, const char *member, struct err *err)
 {
 	cleanup_free char *text = shape_get_text(object, member);
 
@@ -196,7 +196,7 @@ static bool is_address_request(const char *text)
 				 strtoul(slash + 1, NULL, 10) <= (is_v6 ? 128 : 32));
 }
 
-static int check_ips(struct json_text list, struct err *err)
+[[nodiscard]] static int check_ips(struct json_text list, struct err *err)
 {
 	struct json_text_walk walk;
 	struct json_text none, item;
@@ -214,7 +214,7 @@ static int check_ips(struct json_text list, struct err *err)
 }
 
 /* Multus accepts an empty gateway, and counts it as one of IPv6. */
-static int count_gateways(struct json_text list, struct selection *s, struct err *err)
+[[nodiscard]] static int count_gateways(struct json_text list, struct selection *s, struct err *err)
 {
 	struct json_text_walk walk;
 	struct json_text none, item;
@@ -323,7 +323,7 @@ static void find_other_keys(struct json_text object, struct selection *s)
 	}
 }
 
-static int parse_object(struct json_text object, const char *namespace, struct selections *ret, struct err *err)
+[[nodiscard]] static int parse_object(struct json_text object, const char *namespace, struct selections *ret, struct err *err)
 {
 	struct selection s = {};
 
@@ -356,7 +356,7 @@ static int parse_object(struct json_text object, const char *namespace, struct s
 	return add(ret, &s, err);
 }
 
-static int parse_json(const char *text, const char *namespace, struct selections *ret, struct err *err)
+[[nodiscard]] static int parse_json(const char *text, const char *namespace, struct selections *ret, struct err *err)
 {
 	struct json_text list, none, item;
 	struct json_text_walk walk;

@@ -44,7 +44,7 @@ bool pod_has_multus_limit(const json_t *pod, const char *driver);
 
 /* namespace is that of networks without one. Appends to *ret, which has nothing new after a failure. ERR_INVALID names
  * the element, or line and column of broken JSON. */
-int selections_parse(const char *annotation, const char *namespace, struct selections *ret, struct err *err);
+[[nodiscard]] int selections_parse(const char *annotation, const char *namespace, struct selections *ret, struct err *err);
 void selections_fini(struct selections *s);
 /* The name of the interface of the entry with this index, as Multus chooses it. The caller frees it. */
 char *selection_if_name(const struct selections *s, size_t index);

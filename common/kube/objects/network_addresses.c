@@ -59,7 +59,7 @@ static bool parse_last_address(const char *first, const char *last, struct ip *r
 	return *last && parse_address(whole, ret);
 }
 
-static int parse_range(const char *text, struct ip_span *ret, struct err *err)
+[[nodiscard]] static int parse_range(const char *text, struct ip_span *ret, struct err *err)
 {
 	cleanup_free char *first = xmemdup0(text, strcspn(text, " -"));
 	const char *rest = text + strlen(first);
@@ -83,7 +83,7 @@ static int parse_range(const char *text, struct ip_span *ret, struct err *err)
 
 /* Sets the ends of a range. A CIDR may include the subnet's own and its broadcast address, which no
  * pod gets. */
-static int set_ends(json_t *range, const char *text, struct err *err)
+[[nodiscard]] static int set_ends(json_t *range, const char *text, struct err *err)
 {
 	struct ip_span span = {}, subnet = {};
 	const bool is_cidr =
@@ -117,7 +117,7 @@ static void leave_out_edges(json_t *range)
 			json_string(ip_format(ip_before(ip_before(subnet.last)), address)));
 }
 
-static int set_fixed_address(json_t *range, const char *text, struct err *err)
+[[nodiscard]] static int set_fixed_address(json_t *range, const char *text, struct err *err)
 {
 	cleanup_free char *address = xmemdup0(text, strcspn(text, "/")), *own_subnet = NULL;
 	const char *given = text_at(range, "subnet");
@@ -145,7 +145,7 @@ static int set_fixed_address(json_t *range, const char *text, struct err *err)
 }
 
 /* Names the network's own field in an error about the long form. */
-static int check_range(const json_t *range, const char *field, struct err *err)
+[[nodiscard]] static int check_range(const json_t *range, const char *field, struct err *err)
 {
 	struct address_range decoded = {};
 	struct err why;
@@ -165,7 +165,7 @@ bool network_has_own_range(const json_t *network)
 }
 
 /* Appends the range that subnet, range, address and gateway stand for, if the network has any. */
-static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
+[[nodiscard]] static int add_own_range(json_t *ranges, const json_t *network, struct err *err)
 {
 	const char *address = text_at(network, "address"), *ends = text_at(network, "range");
 	json_auto_t *range = json_object();
@@ -216,7 +216,7 @@ static bool leave_out(json_t *ranges, const struct ip_set *addresses)
 	return true;
 }
 
-static int apply_exclude(json_t *ranges, const json_t *exclude, struct err *err)
+[[nodiscard]] static int apply_exclude(json_t *ranges, const json_t *exclude, struct err *err)
 {
 	cleanup_ip_set struct ip_set excluded = {}, subnets = {};
 	struct ip_span span = {};

@@ -10,11 +10,13 @@
 
 /* Parses the nodeSelector of an entry: labels as in a pod, a LabelSelector, or both. Without a
  * nodeSelector the result matches all nodes. After ERR_INVALID *ret is empty. */
-int network_selector_init(struct selector *ret, const json_t *network, struct err *err);
+[[nodiscard]] int network_selector_init(
+	struct selector *ret, const json_t *network, struct err *err);
 
 /* Refuses networks of one vfPool that have different nodeSelectors: the scheduler sees only the VF pool, so it would place
  * a pod on a node without its network. *ret_at is then the index of an entry that err is about. */
-int networks_check_vf_pool_nodes(const json_t *networks, size_t *ret_at, struct err *err);
+[[nodiscard]] int networks_check_vf_pool_nodes(
+	const json_t *networks, size_t *ret_at, struct err *err);
 
 /* The spec of a node that gets the entries whose element of is_chosen is true. If the node lacks a
  * network whose addresses its other networks or pools use, it gets the address pool of that

@@ -90,7 +90,7 @@ static bool is_key(const char *text)
 	       is_word(slash ? slash + 1 : text);
 }
 
-static int add_value(struct requirement *r, const char *key, const json_t *value, struct err *err)
+[[nodiscard]] static int add_value(struct requirement *r, const char *key, const json_t *value, struct err *err)
 {
 	const char *text = json_string_value(value);
 
@@ -136,14 +136,14 @@ int selector_add(struct selector *s, const char *key, enum selector_operator ope
 	return 0;
 }
 
-static int add_label(struct selector *s, const char *key, const json_t *value, struct err *err)
+[[nodiscard]] static int add_label(struct selector *s, const char *key, const json_t *value, struct err *err)
 {
 	json_auto_t *values = json_pack("[O]", value);
 
 	return selector_add(s, key, SELECTOR_IN, values, err);
 }
 
-static int add_expression(struct selector *s, const json_t *expression, struct err *err)
+[[nodiscard]] static int add_expression(struct selector *s, const json_t *expression, struct err *err)
 {
 	static const char *const names[] = {
 		[SELECTOR_IN] = "In",
@@ -161,7 +161,7 @@ static int add_expression(struct selector *s, const json_t *expression, struct e
 	return err_set(err, ERR_INVALID, "\"%s\" is not an operator", name ? name : "");
 }
 
-static int add_all(struct selector *s, const json_t *object, struct err *err)
+[[nodiscard]] static int add_all(struct selector *s, const json_t *object, struct err *err)
 {
 	JSON_FOR_EACH_MEMBER (key, value, json_object_get(object, "matchLabels"))
 		if (add_label(s, key, value, err) < 0)

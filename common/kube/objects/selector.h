@@ -49,9 +49,9 @@ struct selector {
 
 /* object: a LabelSelector, or NULL, which is the same as an empty one. ERR_INVALID names the
  * field; then *ret is empty. */
-int selector_init(struct selector *ret, const json_t *object, struct err *err);
+[[nodiscard]] int selector_init(struct selector *ret, const json_t *object, struct err *err);
 /* Adds a requirement. values: an array of texts, or NULL. After ERR_INVALID the selector can only be freed. */
-int selector_add(struct selector *s, const char *key, enum selector_operator operator,
+[[nodiscard]] int selector_add(struct selector *s, const char *key, enum selector_operator operator,
 	const json_t *values, struct err *err);
 void selector_fini(struct selector *selector);
 bool selector_matches(const struct selector *selector, const struct labels *labels);

@@ -14,9 +14,9 @@ void device_files_read(int sys_fd, const struct device_alloc *a, const struct de
 	struct file_numbers *ret);
 
 /* Fails with ERR_BUSY if another claim has this number, which is or would be that of a file of the PCI function. */
-int device_files_check_number(const struct device_alloc *a, const char *addr,
+[[nodiscard]] int device_files_check_number(const struct device_alloc *a, const char *addr,
 	const struct file_number *number, struct err *err);
 /* The same for the function's RDMA device, whether the claim asks for it or not. rdma: the name of that device, or NULL;
  * only a device in software needs it. */
-int device_files_check_rdma(int sys_fd, const struct device_alloc *a, const char *addr,
-	const char *rdma, struct err *err);
+[[nodiscard]] int device_files_check_rdma(int sys_fd, const struct device_alloc *a,
+	const char *addr, const char *rdma, struct err *err);

@@ -44,7 +44,7 @@ static void take_answer(const struct neighbor_entry *entry, const char *own_mac,
 /* Reads the node's entry for an address. Returns 1 if it is empty, so that the kernel can be asked.
  * An entry from before the first round may be of a pod that has ended. All cached addresses are asked for on one link,
  * so an entry on a second link counts as an answer. */
-static int read_entry_of_node(struct nl *host, int ifindex, const char *own_mac,
+[[nodiscard]] static int read_entry_of_node(struct nl *host, int ifindex, const char *own_mac,
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
@@ -69,7 +69,7 @@ static int read_entry_of_node(struct nl *host, int ifindex, const char *own_mac,
 	return ask->is_last.v ? nl_neighbor_forget_unresolved(host, ifindex, &ip, err) : 1;
 }
 
-static int ask_by_node(struct nl *host, const struct link_info *link,
+[[nodiscard]] static int ask_by_node(struct nl *host, const struct link_info *link,
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
@@ -90,8 +90,8 @@ static bool has_neighbors(const struct link_info *link)
 /* --- on the host -------------------------------------------------------------------------- */
 
 /* Of the links in the address's subnet, the one with the longest prefix. Returns 1 if there is none. */
-static int find_near_link(struct nl *host, const struct node_net *net, const char *address,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_near_link(struct nl *host, const struct node_net *net,
+	const char *address, struct link_info *ret, struct err *err)
 {
 	const struct own_address *best = NULL;
 	struct ip ip = {};
@@ -186,7 +186,7 @@ void link_ask_children(struct nl *host, int host_netns_fd, int parent, const cha
 
 /* A solicitation needs a link-local address, and that of the kernel is tentative for a second. This
  * one ends when the link leaves the namespace. */
-static int add_link_local(struct nl *nl, int ifindex, struct err *err)
+[[nodiscard]] static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 {
 	struct link_address a = {.local = ip_prefix_from("fe80::/64"),
 		.flags = IFA_F_NODAD,
@@ -204,7 +204,7 @@ static int add_link_local(struct nl *nl, int ifindex, struct err *err)
 
 /* The namespace has no traffic, so its entries may be replaced. The entry for a unicast has the MAC address from the start, so
  * only its state shows an answer. */
-static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
+[[nodiscard]] static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
@@ -233,7 +233,7 @@ static int ask_by_lone_link(struct nl *nl, const struct link_info *link,
 	return nl_neighbor_probe(nl, link->ifindex, &host, err);
 }
 
-static int listen_on_parent(struct nl *host, const struct link_info *ipvlan,
+[[nodiscard]] static int listen_on_parent(struct nl *host, const struct link_info *ipvlan,
 	const struct device_ask *ask, const char *address, struct device_ask_result *to,
 	struct err *err)
 {
@@ -246,9 +246,9 @@ static int listen_on_parent(struct nl *host, const struct link_info *ipvlan,
 }
 
 /* In the modes of layer 3 an ipvlan has no neighbors, so its parent asks, from an address of the node. */
-static int ask_by_ipvlan(struct nl *nl, struct nl *host, const struct link_info *link,
-	const struct device_ask *ask, const char *address, struct device_ask_result *to,
-	struct err *err)
+[[nodiscard]] static int ask_by_ipvlan(struct nl *nl, struct nl *host,
+	const struct link_info *link, const struct device_ask *ask, const char *address,
+	struct device_ask_result *to, struct err *err)
 {
 	cleanup_link_info struct link_info parent = {};
 

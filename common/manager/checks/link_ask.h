@@ -12,14 +12,14 @@
 
 /* Asks by the node's link that is in each address's subnet, or else by uplink, which may be NULL.
  * seen is NULL, or has an element for IPv4 and one for IPv6. *ret is zeroed. */
-int link_ask_on_host(struct nl *host, int host_netns_fd, const struct node_net *net,
-	struct far_addresses *seen, const char *uplink, const struct device_ask *ask,
-	struct device_ask_result *ret, struct err *err);
+[[nodiscard]] int link_ask_on_host(struct nl *host, int host_netns_fd,
+	const struct node_net *net, struct far_addresses *seen, const char *uplink,
+	const struct device_ask *ask, struct device_ask_result *ret, struct err *err);
 /* The kernel does not pass a parent's ARP requests to its macvlans and ipvlans. So this looks for the address on those
  * that other programs have put into namespaces, and adds the one that has it to the answers. seen is as in struct
  * far_child_search. */
 void link_ask_children(struct nl *host, int host_netns_fd, int parent, const char *address,
 	struct far_addresses *seen, struct strmap *answers);
 /* Asks by the link ask->if_name, which is up, has no address and is alone in the namespace of nl. */
-int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
+[[nodiscard]] int link_ask_alone(struct nl *nl, struct nl *host, int host_netns_fd,
 	const struct device_ask *ask, struct device_ask_result *ret, struct err *err);

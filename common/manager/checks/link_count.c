@@ -47,8 +47,8 @@ struct counters *counters_of(const struct rtnl_link_stats64 *stats)
 }
 
 /* The pod can move its link away, and give the index to another one. */
-static int read_at_place(struct nl *host, const struct link_place *place, struct link_info *ret,
-	struct rtnl_link_stats64 *ret_stats, struct err *err)
+[[nodiscard]] static int read_at_place(struct nl *host, const struct link_place *place,
+	struct link_info *ret, struct rtnl_link_stats64 *ret_stats, struct err *err)
 {
 	int rc;
 

@@ -9,11 +9,11 @@
 struct link_place *link_place_of(const struct link_ends *ends, const char *name);
 
 /* Reads the link. ERR_NOT_FOUND: it is not there any more. */
-int link_at_place(struct nl *host, const struct link_place *place, struct link_info *ret,
-	struct err *err);
+[[nodiscard]] int link_at_place(struct nl *host, const struct link_place *place,
+	struct link_info *ret, struct err *err);
 
 /* Adds that link's addresses, as an attach reports them. */
-int link_addresses_at_place(
+[[nodiscard]] int link_addresses_at_place(
 	struct nl *host, const struct link_place *place, struct strlist *to, struct err *err);
 
 /* Sets ret->counters and ret->carrier, or ret->problem. */

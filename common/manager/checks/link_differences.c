@@ -143,7 +143,8 @@ static bool is_in_list(const void *routes, const struct link_route *route)
 	return false;
 }
 
-static int describe_routes(const struct comparison *c, struct route_list *ret, struct err *err)
+[[nodiscard]] static int describe_routes(
+	const struct comparison *c, struct route_list *ret, struct err *err)
 {
 	const struct vrf_option *vrf = config_interface(c->config)->vrf;
 	uint32_t table = RT_TABLE_MAIN;
@@ -186,7 +187,7 @@ static bool is_replaced(const struct comparison *c, const struct link_route *mis
 
 /* Routes of other protocols are read last, and only if a route is still missing: a routing daemon may have added very
  * many. A user who adds a deleted route again with ip(8) gives it such a protocol. */
-static int compare_routes(const struct comparison *c, struct err *err)
+[[nodiscard]] static int compare_routes(const struct comparison *c, struct err *err)
 {
 	static const uint8_t protocols[] = {RTPROT_KERNEL, LINK_PROTO, 0};
 	cleanup_route_list struct route_list missing = {};
@@ -216,7 +217,7 @@ static int compare_routes(const struct comparison *c, struct err *err)
 
 /* --- rules -------------------------------------------------------------------------------- */
 
-static int compare_source_rule(
+[[nodiscard]] static int compare_source_rule(
 	const struct comparison *c, const struct link_address *a, struct err *err)
 {
 	const struct link_rule wanted = {.family = ip_prefix_family(&a->local),
@@ -234,7 +235,7 @@ static int compare_source_rule(
 	return 0;
 }
 
-static int compare_rules(const struct comparison *c, struct err *err)
+[[nodiscard]] static int compare_rules(const struct comparison *c, struct err *err)
 {
 	cleanup_rule_list struct rule_list missing = {};
 
@@ -252,7 +253,7 @@ static int compare_rules(const struct comparison *c, struct err *err)
 
 /* The tables and rules for answers and for the cluster. The plan finds netclaim's links by the mark in their
  * IFLA_IFALIAS, so it cannot be made for a link that has lost its mark. */
-static int compare_plan(
+[[nodiscard]] static int compare_plan(
 	const struct comparison *c, const struct neighbor_list *neighbors, struct err *err)
 {
 	const struct device_attach *a = c->k->request->description;
@@ -306,7 +307,7 @@ static void compare_neighbors(const struct comparison *c, const struct neighbor_
 
 /* --- all ---------------------------------------------------------------------------------- */
 
-static int compare_routing(const struct comparison *c, struct err *err)
+[[nodiscard]] static int compare_routing(const struct comparison *c, struct err *err)
 {
 	cleanup_neighbor_list struct neighbor_list neighbors = {};
 	cleanup_rule_list struct rule_list rules = {};

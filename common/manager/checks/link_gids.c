@@ -9,7 +9,7 @@
 
 /* Returns 0 if the GIDs can be read, and -1 if not. Returns 1 if there is nothing to check: the device uses InfiniBand or
  * iWARP, and only RoCE has a GID for each IP address. */
-static int check_readable(const struct device_alloc *a, int dir, struct err *err)
+[[nodiscard]] static int check_readable(const struct device_alloc *a, int dir, struct err *err)
 {
 	const struct device_needs *needs = a->device->needs;
 	cleanup_nl struct nl host = {};
@@ -37,7 +37,7 @@ static int check_readable(const struct device_alloc *a, int dir, struct err *err
 	return 0;
 }
 
-static int sort_addresses(
+[[nodiscard]] static int sort_addresses(
 	const struct link_inspection *k, int dir, struct link_findings *to, struct err *err)
 {
 	cleanup_address_list struct address_list all = {};

@@ -34,7 +34,7 @@ static void find_rival_siblings(
 /* --- the link ----------------------------------------------------------------------------- */
 
 /* By index, since the pod may have renamed it. A member's index is not its bond's, so a bond is read by name. */
-static int read_inspected_link(
+[[nodiscard]] static int read_inspected_link(
 	const struct link_inspection *k, struct link_info *ret, struct err *err)
 {
 	const struct device_alloc *a = k->request->allocation;

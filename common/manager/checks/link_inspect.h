@@ -6,4 +6,5 @@
 #include "common/manager/checks/inspection.h"
 
 /* *ret is zeroed. */
-int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err);
+[[nodiscard]] int link_inspect(
+	const struct link_inspection *k, struct link_findings *ret, struct err *err);

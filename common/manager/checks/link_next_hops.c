@@ -34,8 +34,9 @@ static void add_hop(const struct address_list *addresses, const struct link_rout
 
 /* The destination's family comes first. The node is asked like a route's gateway, and never as a router: its answer
  * does not show that frames reach other hosts. */
-static int list_hops(const struct link_inspection *k, const struct link_info *link,
-	const struct address_list *addresses, struct hop_list *to, struct err *err)
+[[nodiscard]] static int list_hops(const struct link_inspection *k,
+	const struct link_info *link, const struct address_list *addresses, struct hop_list *to,
+	struct err *err)
 {
 	const struct claimed_link own = {.info = link,
 		.config = k->request->allocation->config,
@@ -76,8 +77,8 @@ static const struct own_address *node_address_near(const struct node_net *node, 
 }
 
 /* A router that only the pod's routes name, such as an advertised one, is never asked from the node. */
-static int find_link_of_node(const struct link_inspection *k, const struct link_router *router,
-	struct link_findings *to, struct err *err)
+[[nodiscard]] static int find_link_of_node(const struct link_inspection *k,
+	const struct link_router *router, struct link_findings *to, struct err *err)
 {
 	const struct own_address *near = node_address_near(k->node, ip_of(&router->address));
 	struct neighbor_entry entry;
@@ -92,7 +93,7 @@ static int find_link_of_node(const struct link_inspection *k, const struct link_
 }
 
 /* A host with a static entry is left out. */
-static int read_hop(const struct link_inspection *k, int ifindex,
+[[nodiscard]] static int read_hop(const struct link_inspection *k, int ifindex,
 	const struct ip_prefix *address, bool is_router, struct next_hops *to, struct err *err)
 {
 	struct neighbor_entry entry;

@@ -6,5 +6,6 @@
 #include "common/manager/checks/inspection.h"
 
 /* For a link that is up. */
-int link_read_next_hops(const struct link_inspection *k, const struct link_info *link,
-	const struct address_list *addresses, struct link_findings *to, struct err *err);
+[[nodiscard]] int link_read_next_hops(const struct link_inspection *k,
+	const struct link_info *link, const struct address_list *addresses,
+	struct link_findings *to, struct err *err);

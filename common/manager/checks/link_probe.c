@@ -33,7 +33,7 @@ int link_announce(struct nl *pod, const struct link_info *link, struct err *err)
 	return neighbors.n > 0 ? nl_link_set_alias(pod, link->ifindex, link->alias, err) : 0;
 }
 
-static int check_unique(const struct address_list *addresses, struct err *err)
+[[nodiscard]] static int check_unique(const struct address_list *addresses, struct err *err)
 {
 	for (size_t i = 0; i < addresses->n; i++)
 		if (addresses->v[i].is_duplicate)

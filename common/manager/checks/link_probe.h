@@ -8,9 +8,9 @@
 
 /* Fills *ret with what the link still waits for, and with its addresses. If it waits for nothing,
  * announces these addresses to its neighbors. ERR_CONFLICT: another host has one of them. */
-int link_probe(struct nl *pod, const struct device_probe *probe,
+[[nodiscard]] int link_probe(struct nl *pod, const struct device_probe *probe,
 	struct device_probe_result *ret, struct err *err);
 
 /* Has the kernel announce the link's addresses, and forget the neighbors that it has resolved. Their entries have the header of
  * a frame, with the link's own MAC address. Programs in the pod see an event of the link. */
-int link_announce(struct nl *pod, const struct link_info *link, struct err *err);
+[[nodiscard]] int link_announce(struct nl *pod, const struct link_info *link, struct err *err);

@@ -80,7 +80,7 @@ void link_watch_stop(struct link_watches *watches, const char *device)
 	}
 }
 
-static int subscribe(int fd, int ifindex, struct err *err)
+[[nodiscard]] static int subscribe(int fd, int ifindex, struct err *err)
 {
 	const int group = RTNLGRP_LINK;
 

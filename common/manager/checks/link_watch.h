@@ -19,8 +19,8 @@ struct link_watches {
 };
 
 /* Takes the descriptor, of rtnetlink in the pod, also if it fails. Replaces a watch of this device. */
-int link_watch_start(struct link_watches *watches, uv_loop_t *loop, struct nl *host,
-	const struct device_alloc *a, int fd, struct err *err);
+[[nodiscard]] int link_watch_start(struct link_watches *watches, uv_loop_t *loop,
+	struct nl *host, const struct device_alloc *a, int fd, struct err *err);
 /* place NULL: wherever its link is. */
 bool link_is_watched(
 	const struct link_watches *watches, const char *device, const struct link_place *place);

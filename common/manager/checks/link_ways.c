@@ -108,9 +108,9 @@ static const char *refusal_of_sending(int sys)
 }
 
 /* *route is zeroed if the kernel refuses the packet. */
-static int find_way_out(const struct link_inspection *k, const struct link_info *inspected,
-	const struct route_question *packet, struct link_route *route, struct way **ret,
-	struct err *err)
+[[nodiscard]] static int find_way_out(const struct link_inspection *k,
+	const struct link_info *inspected, const struct route_question *packet,
+	struct link_route *route, struct way **ret, struct err *err)
 {
 	cleanup_link_info struct link_info link = {};
 	struct way *way = *ret = xcalloc(1, sizeof(*way));
@@ -136,8 +136,9 @@ static int find_way_out(const struct link_inspection *k, const struct link_info 
 }
 
 /* For the packet in the other direction, which arrives by this link. */
-static int find_way_in(const struct link_inspection *k, const struct link_info *inspected,
-	int ifindex, const struct route_question *sent, struct way **ret, struct err *err)
+[[nodiscard]] static int find_way_in(const struct link_inspection *k,
+	const struct link_info *inspected, int ifindex, const struct route_question *sent,
+	struct way **ret, struct err *err)
 {
 	const struct route_question packet = {sent->source, sent->destination,
 		.incoming = ifindex, .protocol = sent->protocol, .source_port = sent->port,
@@ -236,8 +237,9 @@ static bool gets_mark(const struct link_inspection *k, const struct link_info *l
 	       route.ifindex != link->ifindex;
 }
 
-static int find_inbound(const struct link_inspection *k, const struct link_info *link,
-	const struct ip_prefix *called, struct connection_ways *to, struct err *err)
+[[nodiscard]] static int find_inbound(const struct link_inspection *k,
+	const struct link_info *link, const struct ip_prefix *called,
+	struct connection_ways *to, struct err *err)
 {
 	struct route_question packet = packet_of(k, link);
 	struct link_route route;
@@ -255,8 +257,9 @@ static int find_inbound(const struct link_inspection *k, const struct link_info 
 
 /* In IPv6 the kernel chooses a source even if the first lookup fails: ip6_dst_lookup_tail(), net/ipv6/ip6_output.c. It then
  * looks up the route again. `near` is the link's address, which it most likely chooses. */
-static int find_outbound(const struct link_inspection *k, const struct link_info *link,
-	const struct ip_prefix *near, struct connection_ways *to, struct err *err)
+[[nodiscard]] static int find_outbound(const struct link_inspection *k,
+	const struct link_info *link, const struct ip_prefix *near, struct connection_ways *to,
+	struct err *err)
 {
 	struct route_question packet = packet_of(k, link);
 	struct link_route route;
@@ -278,8 +281,9 @@ static int find_outbound(const struct link_inspection *k, const struct link_info
 }
 
 /* The route of a packet without source, protocol and port. */
-static int find_plain_route(const struct link_inspection *k, const struct link_info *link,
-	struct ip_prefix *ret_source, struct link_findings *to, struct err *err)
+[[nodiscard]] static int find_plain_route(const struct link_inspection *k,
+	const struct link_info *link, struct ip_prefix *ret_source, struct link_findings *to,
+	struct err *err)
 {
 	const struct route_question packet = {
 		.destination = ip_prefix_from(k->request->destination)};

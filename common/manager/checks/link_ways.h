@@ -6,5 +6,5 @@
 #include "common/manager/checks/inspection.h"
 
 /* Sets the findings about the request's destination. addresses: those that the link has. */
-int link_ways_find(const struct link_inspection *k, const struct link_info *link,
+[[nodiscard]] int link_ways_find(const struct link_inspection *k, const struct link_info *link,
 	const struct address_list *addresses, struct link_findings *to, struct err *err);

@@ -85,7 +85,7 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 
 /* A new address shows by its local route, and a link that comes up by its broadcast or multicast route. The reports of addresses
  * would come with each advertisement. The filter also passes the replies to requests on this socket. */
-static int subscribe_to_routes(int fd, struct err *err)
+[[nodiscard]] static int subscribe_to_routes(int fd, struct err *err)
 {
 	struct sock_filter program[] = {
 		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, offsetof(struct nlmsghdr, nlmsg_type)),

@@ -27,7 +27,7 @@ bool router_watch_runs(const struct router_watches *watches, const struct device
 bool router_watch_is_missing(
 	const struct router_watches *watches, const struct device_alloc *a);
 /* Takes the descriptor, of rtnetlink in the pod, also if it fails. */
-int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
+[[nodiscard]] int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 	const struct device_alloc *a, int fd, struct err *err);
 /* Returns true once after the start of a watch, if the link needs that update. */
 bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a);

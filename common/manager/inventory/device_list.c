@@ -13,7 +13,7 @@
 /* --- one device --------------------------------------------------------------------------- */
 
 /* The same gates and the same table as at the other end. */
-static int check_packed(const struct buf *bytes, struct err *err)
+[[nodiscard]] static int check_packed(const struct buf *bytes, struct err *err)
 {
 	cleanup_mp_doc struct mp_doc doc = {};
 	struct device again = {};

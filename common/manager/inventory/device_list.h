@@ -9,7 +9,7 @@
 #include "common/wire/api_manager.h"
 
 /* Whether statd accepts this device: encodes and decodes it with the table of the API. */
-int device_check(const struct device *device, struct err *err);
+[[nodiscard]] int device_check(const struct device *device, struct err *err);
 
 /* Adds what is wrong with a device to it; each fault once. */
 void device_add_fault(struct device *device, enum fault fault, const char *fmt, ...)

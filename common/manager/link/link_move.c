@@ -80,7 +80,7 @@ static bool is_sought(const void *ctx, const struct link_info *link)
 	       (s->made_as ? can_be_made(s, link) : is_marked_so(s, link));
 }
 
-static int find(
+[[nodiscard]] static int find(
 	struct nl *nl, const struct sought *sought, struct link_info *ret, struct err *err)
 {
 	if (nl_link_find(nl, is_sought, sought, ret, err) < 0)
@@ -98,13 +98,13 @@ static int keep_if_sought(int rc, const struct sought *sought, struct link_info 
 	return -1;
 }
 
-static int find_by_name(struct nl *nl, const char *name, const struct sought *sought,
+[[nodiscard]] static int find_by_name(struct nl *nl, const char *name, const struct sought *sought,
 	struct link_info *ret, struct err *err)
 {
 	return keep_if_sought(nl_link_get(nl, name, ret, err), sought, ret);
 }
 
-static int find_by_number(
+[[nodiscard]] static int find_by_number(
 	struct nl *nl, const struct sought *sought, struct link_info *ret, struct err *err)
 {
 	const struct rec_int *number = &sought->origin->ifindex;
@@ -146,7 +146,7 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 }
 
 /* By name first: a host with many pods has thousands of links. 1: there is none. */
-static int find_on_host(struct nl *host, const char *mark, const struct link_origin *origin,
+[[nodiscard]] static int find_on_host(struct nl *host, const char *mark, const struct link_origin *origin,
 	struct link_info *ret, struct err *err)
 {
 	const struct sought sought = {.mark = mark, .origin = origin};
@@ -162,7 +162,7 @@ static int find_on_host(struct nl *host, const char *mark, const struct link_ori
 
 /* --- taking ------------------------------------------------------------------------------- */
 
-static int move_to_host(const struct link_ends *ends, const struct link_info *link,
+[[nodiscard]] static int move_to_host(const struct link_ends *ends, const struct link_info *link,
 	const char *name, const struct link_origin *origin, struct err *err)
 {
 	const bool has_number = origin->ifindex.set && link_is_of_this_boot(origin);
@@ -183,7 +183,7 @@ static bool is_above(const void *ifindex, const struct link_info *link)
 
 /* The kernel moves a link with what is on top of it: a macvlan of this pod would receive what is sent to the next one
  * (__dev_change_net_namespace(), net/core/dev.c). One that the pod has hidden in another namespace is not found. */
-static int delete_uppers(struct nl *pod, int ifindex, struct err *err)
+[[nodiscard]] static int delete_uppers(struct nl *pod, int ifindex, struct err *err)
 {
 	cleanup_link_list struct link_list uppers = {};
 
@@ -196,7 +196,7 @@ static int delete_uppers(struct nl *pod, int ifindex, struct err *err)
 }
 
 /* From the pod to the host, under this name for travelling. */
-static int move_out(const struct link_ends *ends, struct link_info *link, const char *name,
+[[nodiscard]] static int move_out(const struct link_ends *ends, struct link_info *link, const char *name,
 	const struct link_origin *origin, struct err *err)
 {
 	static const struct strlist none = {};
@@ -214,7 +214,7 @@ static int move_out(const struct link_ends *ends, struct link_info *link, const 
 	return move_to_host(ends, link, name, origin, err);
 }
 
-static int set_mark(
+[[nodiscard]] static int set_mark(
 	struct nl *host, const struct link_info *link, const char *mark, struct err *err)
 {
 	if (strcmp(link->alias, mark) == 0)
@@ -224,7 +224,7 @@ static int set_mark(
 
 /* The link that has just arrived, by the name that nothing else can have; udev may have given it
  * another one by now, and then it is looked for. */
-static int find_arrived(struct nl *host, const struct sought *sought, const char *name,
+[[nodiscard]] static int find_arrived(struct nl *host, const struct sought *sought, const char *name,
 	struct link_info *ret, struct err *err)
 {
 	if (nl_link_get(host, name, ret, err) == 0)
@@ -236,7 +236,7 @@ static int find_arrived(struct nl *host, const struct sought *sought, const char
 }
 
 /* The pod has put another link in the place of the one that was found there. */
-static int send_back(const struct link_ends *ends, const struct link_info *link,
+[[nodiscard]] static int send_back(const struct link_ends *ends, const struct link_info *link,
 	const struct link_origin *origin, struct err *err)
 {
 	if (nl_link_move(ends->host, link->ifindex, ends->pod_netns_fd, link->name, 0, err) < 0)
@@ -250,7 +250,7 @@ static int send_back(const struct link_ends *ends, const struct link_info *link,
 }
 
 /* From the pod to the host, where it has its mark again before anything else reads its alias. */
-static int take_out(const struct link_ends *ends, struct link_info *link, const char *mark,
+[[nodiscard]] static int take_out(const struct link_ends *ends, struct link_info *link, const char *mark,
 	const struct link_origin *origin, struct link_info *ret, struct err *err)
 {
 	/* by what it is: its alias is the pod's still */
@@ -341,7 +341,7 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 }
 
 /* Only a device of a bus is reset. A link that the pod has taken away is not waited for. */
-static int set_up_patiently(const struct giving *g, const struct link_setup *setup, const struct link_info *link,
+[[nodiscard]] static int set_up_patiently(const struct giving *g, const struct link_setup *setup, const struct link_info *link,
 	struct err *err)
 {
 	struct patience patience = {};
@@ -360,7 +360,7 @@ static int set_up_patiently(const struct giving *g, const struct link_setup *set
 /* A link that is up in the pod and has all that its claim asks for is the pod's to change: if it has another name by now,
  * the pod has given it that; which may be no text, and then it is called by the name that it was given. 1 if it was
  * such a link, which gets only what has changed. */
-static int finish(const struct giving *g, struct link_info *link, struct err *err)
+[[nodiscard]] static int finish(const struct giving *g, struct link_info *link, struct err *err)
 {
 	const struct link_setup setup = {.pod = g->ends->pod,
 		.config = g->config,
@@ -436,7 +436,7 @@ static bool move_with_number(const struct giving *g, const struct link_info *lin
 
 /* For a link that is set up before it is up, or whose name is one of its own alternative names, which it can lose only
  * where it has arrived. */
-static int move_in_by_steps(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int move_in_by_steps(const struct giving *g, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info found = {};
 	char name[IFNAMSIZ];
@@ -458,7 +458,7 @@ static int move_in_by_steps(const struct giving *g, const struct link_info *link
 	return finish(g, &found, err) < 0 ? -1 : 0;
 }
 
-static int move_in(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int move_in(const struct giving *g, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info inside = {};
 	struct err none;
@@ -494,7 +494,7 @@ static void name_taken_altname(struct nl *pod, const struct link_info *link, str
 	}
 }
 
-static int give_from_host(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int give_from_host(const struct giving *g, const struct link_info *link, struct err *err)
 {
 	struct link_origin before = {};
 	int rc = -1;
@@ -515,7 +515,7 @@ static int give_from_host(const struct giving *g, const struct link_info *link, 
 /* Where the link is: 0 on the host, 1 in the pod. What is on the host under its own name is not in
  * a pod, and that is asked for in one message; then it is looked for in the pod, and last among the
  * host's links, where it may have got another name. */
-static int locate(const struct link_ends *ends, const char *mark,
+[[nodiscard]] static int locate(const struct link_ends *ends, const char *mark,
 	const struct link_origin *origin, const char *if_name, struct link_info *ret,
 	struct err *err)
 {

@@ -25,13 +25,13 @@ struct link_ends {
 
 /* Finds the link in the pod that has this mark and is the device that origin describes. A device on
  * a bus is found even without its mark. if_name is its name when it was attached. ERR_NOT_FOUND. */
-int link_find(struct nl *pod, const char *mark, const struct link_origin *origin,
+[[nodiscard]] int link_find(struct nl *pod, const char *mark, const struct link_origin *origin,
 	const char *if_name, struct link_info *ret, struct err *err);
 
 /* The same for a virtual link that was created for the claim. If the pod has overwritten its mark
  * it is found by its interface index, which cannot be changed, or, if it has another index there,
  * by if_name. */
-int link_find_made(struct nl *pod, const char *mark, const struct link_origin *origin,
+[[nodiscard]] int link_find_made(struct nl *pod, const char *mark, const struct link_origin *origin,
 	const char *if_name, struct link_info *ret, struct err *err);
 
 /* Moves the marked link from the host into the pod, renames it to a->if_name and, unless
@@ -39,12 +39,12 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
  * ret->was_there means that it was up, and has got only a->change. ret->if_name is its name. Call
  * rec_fini() for *ret. ERR_NOT_FOUND: neither namespace has the link. After any failure the link is
  * on the host, with the settings in origin. */
-int link_give(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
+[[nodiscard]] int link_give(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
 	const struct device_attach *a, struct device_attach_result *ret, struct err *err);
 
 /* Does the missing steps for a marked link that was created in the pod, and answers as link_give(). After a failure the link
  * stays there. */
-int link_complete(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
+[[nodiscard]] int link_complete(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
 	const struct device_attach *a, struct link_info *link, struct device_attach_result *ret, struct err *err);
 
 /* Moves the marked link, which was attached as if_name, back to the host and restores the settings
@@ -52,16 +52,16 @@ int link_complete(const struct link_ends *ends, const char *mark, const struct l
  * failure: each setting that differs is logged with both values. If another link has its name it is
  * renamed to "nc" and 13 digits. After a failure the link keeps its mark, so that the call can be
  * repeated. */
-int link_take(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
+[[nodiscard]] int link_take(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
 	const char *if_name, struct err *err);
 
 /* Restores a link that the kernel has returned to the host because its namespace ended, and marks
  * it again. The caller knows that the link belongs to the claim; its alias is ignored.
  * ERR_CONFLICT: the link is not the device that origin describes. Settings that still differ are
  * logged, as by link_take(). */
-int link_reclaim(struct nl *host, struct link_info *link, const char *mark,
+[[nodiscard]] int link_reclaim(struct nl *host, struct link_info *link, const char *mark,
 	const struct link_origin *origin, struct err *err);
 
 /* Restores a link on the host and removes its mark. Returns 1 if there is no such link. */
-int link_release(
+[[nodiscard]] int link_release(
 	struct nl *host, const char *mark, const struct link_origin *origin, struct err *err);

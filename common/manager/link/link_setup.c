@@ -61,7 +61,7 @@ static void log_programs(const struct link_info *link, const struct strlist *ids
 	LOG(INFO, FIELDS(F("link", link->name)), "BPF programs of the host were detached:%s", text.data);
 }
 
-static int refuse_program(struct err *err)
+[[nodiscard]] static int refuse_program(struct err *err)
 {
 	if (err->sys == EBUSY)
 		(void)err_wrap(err, "a BPF link, which is pinned or belongs to a process, holds a program");
@@ -144,7 +144,7 @@ static uint32_t limited(const struct link_setup *s, enum link_number which, int6
 }
 
 /* Without its parameter a link has the number that it had on the host. For a child that is its parent's MTU. */
-static int set_number(const struct link_setup *s, const struct link_info *link, size_t i, struct err *err)
+[[nodiscard]] static int set_number(const struct link_setup *s, const struct link_info *link, size_t i, struct err *err)
 {
 	const struct rec_int *value = number_of(config_interface(s->config), i), *own = &s->origin->numbers[numbers[i].which];
 	const int64_t number = value->set ? value->v : own->set ? own->v : numbers[i].usual;
@@ -160,7 +160,7 @@ static int set_number(const struct link_setup *s, const struct link_info *link, 
 }
 
 /* Also one that it has already: it may change with another one. */
-static int set_numbers(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int set_numbers(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(numbers); i++)
 		if ((number_of(config_interface(s->config), i)->set || has_changed(s, numbers[i].path)) &&
@@ -180,7 +180,7 @@ static unsigned with_flag(const struct link_setup *s, unsigned flags, unsigned f
 	return is_on ? flags | flag : flags & ~flag;
 }
 
-static int set_flags(const struct link_setup *s, const struct link_info *link, bool is_new, struct err *err)
+[[nodiscard]] static int set_flags(const struct link_setup *s, const struct link_info *link, bool is_new, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 	const unsigned promiscuous =
@@ -205,7 +205,7 @@ static void try_learnt_mtu(const struct link_setup *s, const struct link_info *l
 			"the link keeps its MTU instead of that of the DHCP server");
 }
 
-static int set_interface(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int set_interface(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 
@@ -228,7 +228,7 @@ static void keep_first(int rc, const struct err *failure, struct err *first)
 }
 
 /* Applies the changed flags and numeric settings, such as the MTU. It goes on after a failure, and returns the first one. */
-static int update_interface(const struct link_setup *s, const struct link_info *link, struct err *first)
+[[nodiscard]] static int update_interface(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	struct err err;
 
@@ -245,7 +245,7 @@ static int update_interface(const struct link_setup *s, const struct link_info *
 }
 
 /* After the sysctls: one of them is the secret that "stable-privacy" needs. */
-static int set_addr_gen_mode(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int set_addr_gen_mode(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 	const int mode = (int)options->addr_gen_mode.v;
@@ -267,7 +267,7 @@ static bool is_source(const struct link_setup *s, const struct link_address *a)
 	return inherits(s->config) && link_origin_has_source(s->origin, &a->local);
 }
 
-static int add_address(const struct link_setup *s, int ifindex, struct link_address *a, struct err *err)
+[[nodiscard]] static int add_address(const struct link_setup *s, int ifindex, struct link_address *a, struct err *err)
 {
 	if (is_source(s, a))
 		a->flags |= IFA_F_NODAD;
@@ -295,7 +295,7 @@ static void address_of(const struct address_option *option, struct link_address 
 		ret->broadcast = ip_broadcast_of(&ret->local);
 }
 
-static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
+[[nodiscard]] static int inherit_addresses(const struct link_setup *s, int ifindex, struct err *err)
 {
 	for (size_t i = 0; i < s->origin->addresses.n; i++) {
 		struct link_address a;
@@ -320,7 +320,7 @@ static void explain_small_mtu(struct nl *pod, int ifindex, struct err *err)
 			IPV6_MTU_MIN, link.numbers[LINK_MTU]);
 }
 
-static int set_addresses(const struct link_setup *s, int ifindex, bool is_v6, struct err *err)
+[[nodiscard]] static int set_addresses(const struct link_setup *s, int ifindex, bool is_v6, struct err *err)
 {
 	const struct interface_options *options = config_interface(s->config);
 
@@ -340,7 +340,7 @@ static int set_addresses(const struct link_setup *s, int ifindex, bool is_v6, st
 
 /* With the address the kernel deletes the routes that depend on it. A port of a bridge does not get the address back,
  * because the pod would then answer for it beside its guest. */
-static int update_lease(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int update_lease(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const int ifindex = link->ifindex;
 	struct link_address a;
@@ -390,7 +390,7 @@ static bool is_shared_prefix(const struct device_config *config, const struct ad
 }
 
 /* Call it after the advertised addresses are deleted. */
-static int drop_advertised_prefixes(const struct link_setup *s, int ifindex, struct err *err)
+[[nodiscard]] static int drop_advertised_prefixes(const struct link_setup *s, int ifindex, struct err *err)
 {
 	cleanup_address_list struct address_list addresses = {};
 	cleanup_route_list struct route_list routes = {};
@@ -405,7 +405,7 @@ static int drop_advertised_prefixes(const struct link_setup *s, int ifindex, str
 }
 
 /* The kernel keeps what a link has taken from a router until its lifetime ends, also if accept_ra is 0 by then. */
-static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
+[[nodiscard]] static int drop_advertised(const struct link_setup *s, int ifindex, struct err *err)
 {
 	cleanup_address_list struct address_list addresses = {};
 	const struct route_filter filter = {AF_INET6, ifindex, .proto = RTPROT_RA};
@@ -434,7 +434,7 @@ static void neighbor_of(const struct neighbor_option *option, struct link_neighb
 		(void)snprintf(ret->mac, sizeof(ret->mac), "%s", option->mac);
 }
 
-static int set_neighbors(const struct link_setup *s, int ifindex, struct err *err)
+[[nodiscard]] static int set_neighbors(const struct link_setup *s, int ifindex, struct err *err)
 {
 	struct link_neighbor neighbor;
 
@@ -452,7 +452,7 @@ static int set_neighbors(const struct link_setup *s, int ifindex, struct err *er
 }
 
 /* Gives a child the neighbors by which it reaches its node, and removes earlier ones. */
-static int set_node_neighbors(const struct link_setup *s, int ifindex, bool is_new, struct err *err)
+[[nodiscard]] static int set_node_neighbors(const struct link_setup *s, int ifindex, bool is_new, struct err *err)
 {
 	cleanup_neighbor_list struct neighbor_list present = {};
 
@@ -525,7 +525,7 @@ static bool changes_routes(const struct link_setup *s)
 }
 
 /* Removes what the link's earlier parameters have added. Rules outlast a link, so this is also for a new one. */
-static int drop_changed(const struct link_setup *s, int ifindex, struct route_list *dropped, struct err *err)
+[[nodiscard]] static int drop_changed(const struct link_setup *s, int ifindex, struct route_list *dropped, struct err *err)
 {
 	const struct link_change *change = s->a->change;
 	struct link_neighbor neighbor;
@@ -542,7 +542,7 @@ static int drop_changed(const struct link_setup *s, int ifindex, struct route_li
 	return link_rules_remove(s->pod, change->rules.v, change->rules.n, s->a->if_name, err);
 }
 
-static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int keep_cluster(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	const struct claimed_link own = {
 		.info = link, .config = s->config, .origin = s->origin, .neighbors = s->of_node ? *s->of_node : (struct neighbor_list){}};
@@ -552,7 +552,7 @@ static int keep_cluster(const struct link_setup *s, const struct link_info *link
 
 /* The kernel deletes the links of a namespace some time after its end. Until then an earlier pod's macvlan has its
  * MAC address, which may be this one's. alias may be NULL. */
-static int bring_up(const struct link_setup *s, const struct link_info *link, const char *alias, struct err *err)
+[[nodiscard]] static int bring_up(const struct link_setup *s, const struct link_info *link, const char *alias, struct err *err)
 {
 	const char *mac = config_interface(s->config)->mac;
 	struct patience patience = {.end_ms = now_ms() + MAC_WAIT_MS};
@@ -568,7 +568,7 @@ static int bring_up(const struct link_setup *s, const struct link_info *link, co
 	return 0;
 }
 
-static int set_up(const struct link_setup *s, const struct link_info *link, struct err *err)
+[[nodiscard]] static int set_up(const struct link_setup *s, const struct link_info *link, struct err *err)
 {
 	char unfinished[LINK_ALIAS_SIZE];
 
@@ -765,7 +765,7 @@ static bool restore_addresses(const struct link_setup *s, const struct link_info
 	return n_added > 0;
 }
 
-static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
+[[nodiscard]] static int update_routing(const struct link_setup *s, const struct link_info *link, struct err *first)
 {
 	const uint32_t group = config_has_routing(s->config) || config_is_member(s->config) ? LINK_GROUP_CLAIMED : 0;
 	cleanup_route_list struct route_list dropped = {};

@@ -32,7 +32,7 @@ struct rec_int link_setup_number(const struct device_config *config, enum link_n
 
 /* Detaches the BPF programs of a link that is on the host, if its claim asks for that: they would see and change the pod's
  * packets. They are not attached again, because only a program's owner can do that. Logs their IDs. */
-int link_setup_detach_programs(struct nl *host, const struct link_info *link, const struct device_config *config,
+[[nodiscard]] int link_setup_detach_programs(struct nl *host, const struct link_info *link, const struct device_config *config,
 	struct err *err);
 
 /* Whether a link that is in the pod, under its name, has all that its claim asks for. */
@@ -41,11 +41,11 @@ bool link_setup_is_complete(const struct link_info *link);
 /* Sets up a link that is in the pod, under its name. With keep_down only what does not depend on sysctls is set, and the
  * link stays down; the next call completes it. A call can be repeated, and completes what an earlier one has left
  * incomplete. */
-int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err);
+[[nodiscard]] int link_setup(const struct link_setup *s, const struct link_info *link, bool keep_down, struct err *err);
 
 /* Gives a link that its pod uses what s->a->change names, and restores netclaim's tables and rules. After a failure the
  * other changes are still made. */
-int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
+[[nodiscard]] int link_update(const struct link_setup *s, const struct link_info *link, struct err *err);
 
 /* Whether the pod has made the link a port of a bridge. That bridge receives its frames, and a guest may have its addresses. */
 bool link_is_bridged(struct nl *pod, const struct link_info *link);

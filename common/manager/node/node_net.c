@@ -163,7 +163,7 @@ static uint64_t hash_of(const struct ip_set *set)
 	return set->n > 0 ? hash_bytes_64(set->v, set->n * sizeof(*set->v)) : 0;
 }
 
-static int read_network(struct node_net *net, struct nl *host, struct err *err)
+[[nodiscard]] static int read_network(struct node_net *net, struct nl *host, struct err *err)
 {
 	struct listing l = {.net = net};
 	uint64_t hashes[2];

@@ -46,10 +46,10 @@ struct node_net {
 };
 
 /* Call it before the process is confined. */
-int node_net_open(struct node_net *net, struct err *err);
+[[nodiscard]] int node_net_open(struct node_net *net, struct err *err);
 void node_net_fini(struct node_net *net);
 /* Brings the view up to date. */
-int node_net_update(struct node_net *net, struct nl *host, struct err *err);
+[[nodiscard]] int node_net_update(struct node_net *net, struct nl *host, struct err *err);
 /* Call it when wake_fd is readable. */
 void node_net_wake(struct node_net *net);
 

@@ -66,7 +66,7 @@ static bool is_own_address(const struct address_list *own, const struct ip_prefi
 }
 
 /* Returns 1 if the table may route more than the packets from or to the link's own addresses. */
-static int table_serves_node(
+[[nodiscard]] static int table_serves_node(
 	struct nl *host, int ifindex, int family, uint32_t table, struct err *err)
 {
 	cleanup_address_list struct address_list own = {};
@@ -89,7 +89,7 @@ static int table_serves_node(
 }
 
 /* Returns 1 if the link has a default route in a table that serves the node. */
-static int find_default(struct nl *host, int ifindex, int family, struct err *err)
+[[nodiscard]] static int find_default(struct nl *host, int ifindex, int family, struct err *err)
 {
 	uint32_t table = 0;
 	int rc;

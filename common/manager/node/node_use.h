@@ -22,10 +22,10 @@ bool link_is_upper(const struct link_info *link);
 /* Takes a list of such links, for a caller that lists the host's links itself. */
 struct uppers uppers_of(struct link_list links);
 /* Lists all links of the host. Call uppers_fini() for *ret, also after a failure. */
-int uppers_read(struct nl *host, struct uppers *ret, struct err *err);
+[[nodiscard]] int uppers_read(struct nl *host, struct uppers *ret, struct err *err);
 void uppers_fini(struct uppers *uppers);
 #define cleanup_uppers __attribute__((cleanup(uppers_fini)))
 
 /* ERR_CONFLICT if the node uses the link: "the node uses it: <subject> has a default route". */
-int node_use_check(struct nl *host, const struct uppers *uppers, const struct link_info *link,
-	const char *subject, struct err *err);
+[[nodiscard]] int node_use_check(struct nl *host, const struct uppers *uppers,
+	const struct link_info *link, const char *subject, struct err *err);

@@ -60,8 +60,8 @@ static bool has_ports(const struct link_info *link)
 
 /* Finds the VLAN that a filtering bridge gives a frame of its own interface, and takes that tag
  * from *tags. *ret_ports is for this VLAN, and stays empty if the bridge drops the frame. */
-static int enter_bridge(struct nl *host, const struct link_info *bridge, uint64_t *tags,
-	uint16_t *ret_vlan, struct bridge_ports *ret_ports, struct err *err)
+[[nodiscard]] static int enter_bridge(struct nl *host, const struct link_info *bridge,
+	uint64_t *tags, uint16_t *ret_vlan, struct bridge_ports *ret_ports, struct err *err)
 {
 	if (*tags && ((*tags & TAG_8021AD) != 0) == bridge->is_8021ad) {
 		*ret_vlan = *tags & TAG_VLAN;
@@ -80,12 +80,12 @@ static int enter_bridge(struct nl *host, const struct link_info *bridge, uint64_
 	return 0;
 }
 
-static int follow(struct path *path, const struct link_info *link, uint64_t tags, int depth,
-	struct err *err);
+[[nodiscard]] static int follow(struct path *path, const struct link_info *link, uint64_t tags,
+	int depth, struct err *err);
 
 /* NOLINTNEXTLINE(misc-no-recursion): to MAX_DEPTH */
-static int follow_ports(struct path *path, const struct link_info *master, uint64_t tags,
-	int depth, struct err *err)
+[[nodiscard]] static int follow_ports(struct path *path, const struct link_info *master,
+	uint64_t tags, int depth, struct err *err)
 {
 	cleanup_bridge_ports struct bridge_ports filter = {};
 	cleanup_link_list struct link_list ports = {};

@@ -12,9 +12,9 @@
 /* Whether the host's link `ifindex` is in the same layer-2 network as a device that is on the
  * host's link `uplink`, in VLAN `vlan` (0: untagged). False if one of the links is missing, and
  * for a VRF. It takes one request if `ifindex` is the uplink. */
-int segment_is_shared(struct nl *host, int ifindex, const char *uplink, uint16_t vlan,
-	bool *ret, struct err *err);
+[[nodiscard]] int segment_is_shared(struct nl *host, int ifindex, const char *uplink,
+	uint16_t vlan, bool *ret, struct err *err);
 
 /* Whether the frames of `link` pass through the link `lower` with the one tag `vlan`. */
-int segment_is_above(struct nl *host, const struct link_info *link, int lower, uint16_t vlan,
-	bool *ret, struct err *err);
+[[nodiscard]] int segment_is_above(struct nl *host, const struct link_info *link, int lower,
+	uint16_t vlan, bool *ret, struct err *err);

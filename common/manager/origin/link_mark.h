@@ -37,17 +37,17 @@ bool link_is_marked(const struct link_info *link);
  * leftovers does not find it. */
 bool link_is_anothers(const struct link_info *link, const char *device, const char *mark);
 /* ERR_CONFLICT if so. */
-int link_check_owner(
+[[nodiscard]] int link_check_owner(
 	const struct link_info *link, const char *device, const char *mark, struct err *err);
 
 /* ERR_CONFLICT if a link in this namespace has one of the names or has one as an alternative
  * name, unless it carries the mark of one of the list's claims. A numbered name is added to taken
  * instead, unless that is NULL. */
-int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err);
+[[nodiscard]] int link_check_names(struct nl *pod, const struct name_list *list, struct strlist *taken, struct err *err);
 /* After a link could not be created in the pod or moved there. If the cause is that another link has the name,
  * replaces err and returns true. Names are checked before an attach, so this happens in a repair. */
 bool link_name_is_taken(struct nl *pod, const char *name, struct err *err);
 
 /* Finds links with the mark of a claim that is not in claim_uids. *ret is zeroed. */
-int link_find_leftovers(struct nl *nl, const struct strlist *claim_uids, struct link_list *ret,
+[[nodiscard]] int link_find_leftovers(struct nl *nl, const struct strlist *claim_uids, struct link_list *ret,
 	struct err *err);

@@ -51,7 +51,7 @@ static size_t decoded_len(const char *text)
 	return str_has_prefix(text, ESCAPE) ? (strlen(text) - strlen(ESCAPE)) / 2 : strlen(text);
 }
 
-static int check_altname(const char *text, struct err *err)
+[[nodiscard]] static int check_altname(const char *text, struct err *err)
 {
 	if (!*text || decoded_len(text) >= LINK_ALTNAME_SIZE)
 		return err_set(
@@ -59,7 +59,7 @@ static int check_altname(const char *text, struct err *err)
 	return 0;
 }
 
-static int check_alias(const char *text, struct err *err)
+[[nodiscard]] static int check_alias(const char *text, struct err *err)
 {
 	if (decoded_len(text) >= LINK_ALIAS_SIZE)
 		return err_set(
@@ -67,7 +67,7 @@ static int check_alias(const char *text, struct err *err)
 	return 0;
 }
 
-static int check_setting(const char *text, struct err *err)
+[[nodiscard]] static int check_setting(const char *text, struct err *err)
 {
 	if (strlen(text) >= ETHTOOL_TEXT_SIZE)
 		return err_set(
@@ -190,7 +190,7 @@ static void keep_neighbors(struct link_origin *ret, const struct neighbor_list *
 }
 
 /* A link that is down has neither. */
-static int read_routing(
+[[nodiscard]] static int read_routing(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
 	cleanup_route_list struct route_list routes = {};
@@ -206,7 +206,7 @@ static int read_routing(
 	return 0;
 }
 
-static int read_master(struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
+[[nodiscard]] static int read_master(struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err)
 {
 	cleanup_link_info struct link_info master = {};
 

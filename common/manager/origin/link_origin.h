@@ -50,11 +50,11 @@ const char *link_boot(void);
 bool link_is_of_this_boot(const struct link_origin *origin);
 
 /* Does not set boot. Call rec_fini() for *ret, also after a failure. */
-int link_origin_of(
+[[nodiscard]] int link_origin_of(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err);
 /* The same without the settings that only the driver knows, as reading each of them waits for the RTNL
  * lock, and without routes and neighbors. */
-int link_origin_read(
+[[nodiscard]] int link_origin_read(
 	struct nl *nl, const struct link_info *link, struct link_origin *ret, struct err *err);
 /* Whether one of the link's routes on the host has this address as its source. */
 bool link_origin_has_source(const struct link_origin *origin, const struct ip_prefix *address);

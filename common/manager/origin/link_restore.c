@@ -131,14 +131,14 @@ static void note_failure(struct restoring *r, const struct err *err)
 		r->failure = *err;
 }
 
-static int restore_altnames(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_altnames(struct restoring *r, struct err *err)
 {
 	return link_drop_altnames(r->host, r->link, &r->origin->altnames, err);
 }
 
 /* Its own or, where that is another link's by now, one that nothing has: the pod's is not left on
  * the host. */
-static int restore_name(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_name(struct restoring *r, struct err *err)
 {
 	char name[IFNAMSIZ];
 
@@ -162,7 +162,7 @@ static void note_held_program(struct restoring *r, const struct err *err)
 }
 
 /* A virtual link ends with its claim, so it has no next owner. */
-static int detach_tcx(struct restoring *r, struct err *err)
+[[nodiscard]] static int detach_tcx(struct restoring *r, struct err *err)
 {
 	const bool is_of_a_bus = !*r->link->kind;
 
@@ -173,7 +173,7 @@ static int detach_tcx(struct restoring *r, struct err *err)
 
 /* A program that the link did not have before sees and changes what the next pod receives. While
  * one is attached, a driver may refuse an MTU. */
-static int detach_xdp(struct restoring *r, struct err *err)
+[[nodiscard]] static int detach_xdp(struct restoring *r, struct err *err)
 {
 	if (!r->from_pod && !link_is_of_this_boot(r->origin))
 		return 0;
@@ -200,14 +200,14 @@ static void restore_numbers(struct restoring *r, const struct link_info *link, b
 	}
 }
 
-static int restore_numbers_first(struct restoring *r, struct err *err UNUSED)
+[[nodiscard]] static int restore_numbers_first(struct restoring *r, struct err *err UNUSED)
 {
 	restore_numbers(r, r->link, false);
 	return 0;
 }
 
 /* While it is down: many drivers refuse it otherwise. */
-static int restore_mac(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_mac(struct restoring *r, struct err *err)
 {
 	const char *mac = r->origin->mac;
 
@@ -219,7 +219,7 @@ static int restore_mac(struct restoring *r, struct err *err)
 	return nl_link_set_mac(r->host, r->link->ifindex, mac, err);
 }
 
-static int restore_broadcast(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_broadcast(struct restoring *r, struct err *err)
 {
 	const char *was = r->origin->broadcast;
 
@@ -229,7 +229,7 @@ static int restore_broadcast(struct restoring *r, struct err *err)
 }
 
 /* A record of another boot's says it as another kernel or driver understood it. */
-static int restore_ethtool(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_ethtool(struct restoring *r, struct err *err)
 {
 	const struct strlist *was = &r->origin->ethtool;
 	cleanup_strlist struct strlist is = {};
@@ -241,7 +241,7 @@ static int restore_ethtool(struct restoring *r, struct err *err)
 	return ethtool_restore(r->host, r->link->name, was, &is, err);
 }
 
-static int add_altnames(struct restoring *r, struct err *err)
+[[nodiscard]] static int add_altnames(struct restoring *r, struct err *err)
 {
 	for (size_t i = 0; i < r->origin->altnames.n; i++) {
 		char altname[LINK_ALTNAME_SIZE];
@@ -256,7 +256,7 @@ static int add_altnames(struct restoring *r, struct err *err)
 	return 0;
 }
 
-static int restore_flags(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_flags(struct restoring *r, struct err *err)
 {
 	const struct rec_int *was = &r->origin->flags;
 
@@ -266,7 +266,7 @@ static int restore_flags(struct restoring *r, struct err *err)
 }
 
 /* Before it is up: that is when the kernel makes the address. */
-static int restore_addr_gen_mode(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_addr_gen_mode(struct restoring *r, struct err *err)
 {
 	const struct rec_int *was = &r->origin->addr_gen_mode;
 
@@ -276,7 +276,7 @@ static int restore_addr_gen_mode(struct restoring *r, struct err *err)
 }
 
 /* Before it is up: a bond takes only links that are down. */
-static int restore_master(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_master(struct restoring *r, struct err *err)
 {
 	cleanup_link_info struct link_info master = {};
 	char name[IFNAMSIZ];
@@ -292,7 +292,7 @@ static int restore_master(struct restoring *r, struct err *err)
 	return 0;
 }
 
-static int restore_up(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_up(struct restoring *r, struct err *err)
 {
 	const struct rec_bool *was = &r->origin->up;
 
@@ -310,7 +310,7 @@ static bool has_its_name(const struct restoring *r)
 
 /* A route's source must be in use, which an address of IPv6 is not before other hosts have been asked for it: the
  * flag is taken from it when it has its routes. */
-static int restore_addresses(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_addresses(struct restoring *r, struct err *err)
 {
 	for (size_t i = 0; has_its_name(r) && i < r->origin->addresses.n; i++) {
 		struct link_address a;
@@ -339,7 +339,7 @@ static void restore_route(struct restoring *r, const struct link_route *route)
 }
 
 /* Those without a gateway first: by them the gateways are reached. */
-static int restore_routes(struct restoring *r, struct err *err UNUSED)
+[[nodiscard]] static int restore_routes(struct restoring *r, struct err *err UNUSED)
 {
 	for (int with_gateway = 0; has_its_name(r) && with_gateway < 2; with_gateway++)
 		for (size_t i = 0; i < r->origin->routes.n; i++) {
@@ -352,7 +352,7 @@ static int restore_routes(struct restoring *r, struct err *err UNUSED)
 	return 0;
 }
 
-static int restore_address_flags(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_address_flags(struct restoring *r, struct err *err)
 {
 	for (size_t i = 0; has_its_name(r) && i < r->origin->addresses.n; i++) {
 		struct link_address a;
@@ -365,7 +365,7 @@ static int restore_address_flags(struct restoring *r, struct err *err)
 	return 0;
 }
 
-static int restore_neighbors(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_neighbors(struct restoring *r, struct err *err)
 {
 	for (size_t i = 0; i < r->origin->neighbors.n; i++) {
 		struct link_neighbor neighbor;
@@ -484,7 +484,7 @@ static void report(const struct restoring *r, const struct link_info *link)
 }
 
 /* The numbers once more, as one may have changed another, and what has come of it all. */
-static int restore_rest(struct restoring *r, struct err *err)
+[[nodiscard]] static int restore_rest(struct restoring *r, struct err *err)
 {
 	cleanup_link_info struct link_info again = {}, now = {};
 

@@ -284,7 +284,7 @@ static bool is_usable(const struct planning *k, const struct link_address *a)
 	return ip_prefix_is_v6(&a->local) == k->v6 && a->scope < RT_SCOPE_LINK;
 }
 
-static int read_sources(struct planning *k, struct err *err)
+[[nodiscard]] static int read_sources(struct planning *k, struct err *err)
 {
 	cleanup_address_list struct address_list own = {};
 

@@ -73,8 +73,9 @@ struct cluster_plan {
 /* If false, cluster_plan_add() adds nothing for the link, whatever routes the pod's own network has. */
 bool cluster_plan_may_add(const struct link_cluster *cluster, const struct claimed_link *link);
 /* Adds what one link needs. */
-int cluster_plan_add(const struct link_cluster *cluster, const struct pod_routing *pod,
-	struct claimed_link *link, struct cluster_plan *to, struct err *err);
+[[nodiscard]] int cluster_plan_add(const struct link_cluster *cluster,
+	const struct pod_routing *pod, struct claimed_link *link, struct cluster_plan *to,
+	struct err *err);
 /* This route of a plan in the list, or NULL. */
 const struct link_route *cluster_plan_find_route(
 	const struct route_list *routes, const struct link_route *route);

@@ -20,5 +20,5 @@ enum canary {
 bool link_needs_canary(const struct device_config *config);
 enum canary link_canary_read(struct nl *pod, int ifindex);
 /* The link must be up. It is no error if the canary is already there, or already gone. */
-int link_canary_add(struct nl *pod, int ifindex, struct err *err);
-int link_canary_remove(struct nl *pod, int ifindex, struct err *err);
+[[nodiscard]] int link_canary_add(struct nl *pod, int ifindex, struct err *err);
+[[nodiscard]] int link_canary_remove(struct nl *pod, int ifindex, struct err *err);

@@ -45,7 +45,8 @@ static int compare_names(const void *a, const void *b)
 
 /* --- the group of eth0 -------------------------------------------------------------------- */
 
-static int read_eth0_group(struct nl *pod, struct cluster_plan *plan, struct err *err)
+[[nodiscard]] static int read_eth0_group(
+	struct nl *pod, struct cluster_plan *plan, struct err *err)
 {
 	cleanup_link_info struct link_info eth0 = {};
 
@@ -74,7 +75,7 @@ static bool has_eth0_group(const void *ctx UNUSED, const struct link_info *link)
 	return link->numbers[LINK_GROUP] == LINK_GROUP_ETH0;
 }
 
-static int remove_eth0_group(struct nl *pod, struct err *err)
+[[nodiscard]] static int remove_eth0_group(struct nl *pod, struct err *err)
 {
 	cleanup_link_list struct link_list links = {};
 
@@ -110,7 +111,7 @@ static bool has_planned_rule(const struct rule_list *rules)
 
 /* Appends the rules that are not in `skipped`. The kernel's own test for duplicates would also refuse a rule without a
  * destination if there is one with a destination (fib4_rule_compare(), net/ipv4/fib_rules.c). */
-static int add_rules(struct nl *pod, const struct rule_list *rules,
+[[nodiscard]] static int add_rules(struct nl *pod, const struct rule_list *rules,
 	const struct rule_list *skipped, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
@@ -122,7 +123,7 @@ static int add_rules(struct nl *pod, const struct rule_list *rules,
 	return 0;
 }
 
-static int delete_rules_of_kind(
+[[nodiscard]] static int delete_rules_of_kind(
 	struct nl *pod, const struct link_rule *rules, size_t n, bool to_main, struct err *err)
 {
 	ARRAY_FOR_EACH (const struct link_rule, rule, rules, n)
@@ -135,7 +136,8 @@ static int delete_rules_of_kind(
 /* The last rule of a source takes all that the main table has not taken. Left alone, it would also take a tunnel's
  * packets, so the rules for the main table go after it. The reverse order would not do, because the kernel deletes the
  * first rule that has the given selectors, even if it has more. */
-static int delete_rules(struct nl *pod, const struct rule_list *rules, struct err *err)
+[[nodiscard]] static int delete_rules(
+	struct nl *pod, const struct rule_list *rules, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_rule, rule, rules)
 		if (rule->proto != CLUSTER_PROTO && rule_is_arranged(rule) &&
@@ -171,7 +173,7 @@ static const struct link_route *find_replaced(
  *
  * A refused route in the table for answers does not stop the pod, because no parameter has asked for it. *route is then
  * overwritten with the old route, so that delete_other_routes() keeps that one. */
-static int add_planned_route(struct nl *pod, const struct route_list *present,
+[[nodiscard]] static int add_planned_route(struct nl *pod, const struct route_list *present,
 	struct link_route *route, struct err *err)
 {
 	const struct link_route *old = find_replaced(present, route);
@@ -198,7 +200,7 @@ static int add_planned_route(struct nl *pod, const struct route_list *present,
 	return 0;
 }
 
-static int add_routes(struct nl *pod, const struct route_list *present,
+[[nodiscard]] static int add_routes(struct nl *pod, const struct route_list *present,
 	struct route_list *routes, struct err *err)
 {
 	LIST_FOR_EACH (struct link_route, route, routes) {
@@ -229,7 +231,7 @@ static struct link_route with_own_metric(struct link_route route)
 }
 
 /* If the plan may lack routes that the pod needs, a route is deleted only if the plan replaces it with another metric. */
-static int delete_other_routes(struct nl *pod, const struct route_list *present,
+[[nodiscard]] static int delete_other_routes(struct nl *pod, const struct route_list *present,
 	const struct route_list *kept, bool is_whole, struct err *err)
 {
 	LIST_FOR_EACH (const struct link_route, route, present) {
@@ -244,8 +246,9 @@ static int delete_other_routes(struct nl *pod, const struct route_list *present,
 }
 
 /* present: the routes of earlier plans. is_whole: the plan has all that the pod needs. Returns 1 if rules were replaced. */
-static int apply_plan(const struct pod_routing *pod, const struct route_list *present,
-	struct cluster_plan *plan, bool is_whole, struct err *err)
+[[nodiscard]] static int apply_plan(const struct pod_routing *pod,
+	const struct route_list *present, struct cluster_plan *plan, bool is_whole,
+	struct err *err)
 {
 	static const struct rule_list none;
 	const size_t n_in_order = count_in_order(&pod->rules, &plan->rules);
@@ -299,8 +302,9 @@ struct pod_links {
 	bool has_rules; /* the parameters of a link have rules, or had some before this change */
 };
 
-static int find_links(const struct pod_routing *pod, const struct claimed_link *own,
-	const struct device_attach *a, struct pod_links *ret, struct err *err)
+[[nodiscard]] static int find_links(const struct pod_routing *pod,
+	const struct claimed_link *own, const struct device_attach *a, struct pod_links *ret,
+	struct err *err)
 {
 	ret->is_whole = !a->lacks_services.v;
 	LIST_ADD(ret, (struct claimed_link){.info = own->info,
@@ -333,7 +337,7 @@ static int find_links(const struct pod_routing *pod, const struct claimed_link *
 	return 0;
 }
 
-static int keep_preference(
+[[nodiscard]] static int keep_preference(
 	const struct pod_routing *pod, const struct pod_links *links, struct err *err)
 {
 	LIST_FOR_EACH (const struct claimed_link, link, links)
@@ -344,7 +348,7 @@ static int keep_preference(
 }
 
 /* Fills pod->routes and *present, and finds the router of each link. */
-static int read_family(const struct link_cluster *c, struct pod_routing *pod,
+[[nodiscard]] static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 	const struct pod_links *links, struct route_list *present, struct err *err)
 {
 	bool needs_own_routes = false;
@@ -363,7 +367,7 @@ static int read_family(const struct link_cluster *c, struct pod_routing *pod,
 	return pod_routes_add_own(pod, present, needs_own_routes, err);
 }
 
-static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
+[[nodiscard]] static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 	struct pod_links *links, struct plan_lacks *lacks, struct err *err)
 {
 	cleanup_route_list struct route_list present = {};
@@ -398,7 +402,7 @@ static int keep_family(const struct link_cluster *c, struct pod_routing *pod,
 
 /* The rules are read before the links, so that no rule of a link that another manager adds meanwhile
  * looks stale. With lacks the pod is only compared. Returns as apply_plan() does. */
-static int keep_once(struct nl *nl, const struct link_cluster *c,
+[[nodiscard]] static int keep_once(struct nl *nl, const struct link_cluster *c,
 	const struct claimed_link *own, const struct device_attach *a, struct plan_lacks *lacks,
 	struct err *err)
 {

@@ -8,7 +8,7 @@
 
 /* For a link that is up, with its addresses, routes, rules and neighbors. `a` has the pod's other links.
  * Can be repeated. On success *answers, which may be NULL before, has what the link needs of netnsd. */
-int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
+[[nodiscard]] int link_cluster_keep(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a,
 	struct udp_answers **answers, struct err *err);
 /* What a pod lacks of its plan. */
@@ -19,8 +19,8 @@ struct plan_lacks {
 	bool lacks_group;   /* eth0 is not in LINK_GROUP_ETH0 */
 };
 /* Finds what link_cluster_keep() would add now, and changes nothing. */
-int link_cluster_compare(struct nl *pod, const struct link_cluster *c,
+[[nodiscard]] int link_cluster_compare(struct nl *pod, const struct link_cluster *c,
 	const struct claimed_link *link, const struct device_attach *a, struct plan_lacks *to,
 	struct err *err);
 /* Removes all that link_cluster_keep() has added, unless the pod still has a claimed link. */
-int link_cluster_clean(struct nl *pod, struct err *err);
+[[nodiscard]] int link_cluster_clean(struct nl *pod, struct err *err);

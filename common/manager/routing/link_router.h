@@ -25,5 +25,5 @@ struct link_router {
 	bool is_from_pod; /* it is from the pod's routes, which a program there may have changed */
 };
 /* Makes the same choice for one link that is up and has its addresses, also if it is in a VRF. */
-int link_router_read(struct nl *nl, const struct node_net *node,
+[[nodiscard]] int link_router_read(struct nl *nl, const struct node_net *node,
 	const struct claimed_link *link, bool v6, struct link_router *ret, struct err *err);

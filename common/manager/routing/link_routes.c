@@ -50,7 +50,7 @@ int route_check_gateway(struct nl *pod, const struct link_route *route, struct e
 	return err_errno(err, EINVAL, "the gateway is a broadcast address");
 }
 
-static int add_behind(const struct routing *r, struct link_route route,
+[[nodiscard]] static int add_behind(const struct routing *r, struct link_route route,
 	const struct route_rivals *rivals, struct err *err)
 {
 	if (rivals->is_there || rivals->highest_metric == UINT32_MAX)
@@ -72,7 +72,7 @@ static int add_behind(const struct routing *r, struct link_route route,
 	return nl_route_add(r->pod, &route, err);
 }
 
-static int add_yielding(
+[[nodiscard]] static int add_yielding(
 	const struct routing *r, const struct link_route *route, struct err *err)
 {
 	struct route_rivals rivals;
@@ -82,7 +82,7 @@ static int add_yielding(
 	return add_behind(r, *route, &rivals, err);
 }
 
-static int add_as_asked(
+[[nodiscard]] static int add_as_asked(
 	const struct routing *r, const struct link_route *route, struct err *err)
 {
 	struct route_rivals rivals;
@@ -124,8 +124,8 @@ static uint32_t metric_in_kernel(const struct link_route *route)
 								      : IPV6_METRIC;
 }
 
-static int add_route(const struct routing *r, const struct link_route *wanted, bool is_learnt,
-	struct err *err)
+[[nodiscard]] static int add_route(const struct routing *r, const struct link_route *wanted,
+	bool is_learnt, struct err *err)
 {
 	const struct interface_options *options = config_interface(r->config);
 	const bool is_default =
@@ -191,7 +191,8 @@ static bool has_address(const struct link_origin *origin, const struct ip_prefix
 	return false;
 }
 
-static int inherit_route(const struct routing *r, struct link_route *route, struct err *err)
+[[nodiscard]] static int inherit_route(
+	const struct routing *r, struct link_route *route, struct err *err)
 {
 	if (ip_prefix_is_link_local(&route->destination))
 		return 0;
@@ -242,7 +243,7 @@ static bool is_successor(const struct routing *r, const struct route_option *opt
 
 /* Asks whether the route is valid, by adding it where the old one still is. That changes nothing: the kernel checks a
  * route first, and then reports that the place is taken. */
-static int try_in_place_of(const struct routing *r, struct link_route route,
+[[nodiscard]] static int try_in_place_of(const struct routing *r, struct link_route route,
 	const struct link_route *old, struct err *err)
 {
 	route.destination = old->destination;
@@ -274,7 +275,7 @@ static bool must_stay(const struct routing *r, const struct link_route *old)
 	return has_refused;
 }
 
-static int delete_dropped(const struct routing *r, struct err *err)
+[[nodiscard]] static int delete_dropped(const struct routing *r, struct err *err)
 {
 	LIST_FOR_EACH (struct link_route, old, r->dropped) {
 		if (!old->ifindex || must_stay(r, old))
@@ -290,7 +291,7 @@ static int delete_dropped(const struct routing *r, struct err *err)
 /* Finds the refusals that add_route() would miss. It takes an old route with the same gateway for the new one, and
  * outside the main table the kernel accepts a broadcast address as gateway. A pod whose main table does not get such a
  * route may still start with it. */
-static int check_route(const struct routing *r, const struct route_option *option,
+[[nodiscard]] static int check_route(const struct routing *r, const struct route_option *option,
 	const struct link_route *route, struct err *err)
 {
 	const struct interface_options *options = config_interface(r->config);
@@ -308,7 +309,7 @@ static int check_route(const struct routing *r, const struct route_option *optio
 }
 
 /* The error is that of the first route that is refused. */
-static int add_routes(const struct routing *r, bool with_gateway, struct err *err)
+[[nodiscard]] static int add_routes(const struct routing *r, bool with_gateway, struct err *err)
 {
 	const struct device_config *c = r->config;
 	const bool inherits = config_interface(c)->addressing.v == ADDRESSING_INHERIT &&
@@ -346,7 +347,7 @@ static int add_routes(const struct routing *r, bool with_gateway, struct err *er
 }
 
 /* Those without a gateway first: by them the gateways are reached. */
-static int fill_table(const struct routing *r, struct err *err)
+[[nodiscard]] static int fill_table(const struct routing *r, struct err *err)
 {
 	int rc = add_routes(r, false, err);
 	struct err later;
@@ -371,7 +372,8 @@ static bool wants_subnet_route(const struct device_config *config, const struct 
 }
 
 /* As the kernel does in the main table. */
-static int add_subnet(const struct routing *r, const struct link_address *a, struct err *err)
+[[nodiscard]] static int add_subnet(
+	const struct routing *r, const struct link_address *a, struct err *err)
 {
 	const struct link_route route = {
 		.destination = ip_prefix_subnet(a->peer.bits ? &a->peer : &a->local),
@@ -385,7 +387,7 @@ static int add_subnet(const struct routing *r, const struct link_address *a, str
 	return wants_subnet_route(r->config, a) ? add_route(r, &route, true, err) : 0;
 }
 
-static int add_source_rule(
+[[nodiscard]] static int add_source_rule(
 	const struct routing *r, const struct link_address *a, struct err *err)
 {
 	struct link_rule rule = {.family = ip_prefix_family(&a->local),
@@ -396,7 +398,7 @@ static int add_source_rule(
 	return link_rule_add(r->pod, &rule, err);
 }
 
-static int fill_own_table(
+[[nodiscard]] static int fill_own_table(
 	struct routing r, const struct address_list *addresses, struct err *err)
 {
 	r.table = SOURCE_TABLES + (uint32_t)r.ifindex;
@@ -410,7 +412,8 @@ static int fill_own_table(
 }
 
 /* Removes the rules for this table, and for empty ones: the routes of a link have left with it. */
-static int remove_source_rules(struct nl *pod, int family, uint32_t table, struct err *err)
+[[nodiscard]] static int remove_source_rules(
+	struct nl *pod, int family, uint32_t table, struct err *err)
 {
 	cleanup_rule_list struct rule_list rules = {};
 
@@ -427,7 +430,7 @@ static int remove_source_rules(struct nl *pod, int family, uint32_t table, struc
 	return 0;
 }
 
-static int remove_unused_rules(struct nl *pod, struct err *err)
+[[nodiscard]] static int remove_unused_rules(struct nl *pod, struct err *err)
 {
 	if (remove_source_rules(pod, AF_INET, 0, err) < 0 ||
 		remove_source_rules(pod, AF_INET6, 0, err) < 0)

@@ -130,7 +130,7 @@ int link_rules_add(struct nl *pod, const struct device_config *config, const cha
 
 /* Returns 1 if the pod had the rule. The kernel deletes the first rule of a priority that has the given selectors, even if it
  * has more. Such a rule of another link is added again, and is then out of the way. */
-static int remove_first(struct nl *pod, const struct link_rule *want, struct err *err)
+[[nodiscard]] static int remove_first(struct nl *pod, const struct link_rule *want, struct err *err)
 {
 	cleanup_rule_list struct rule_list before = {}, after = {};
 	const struct link_rule *found;

@@ -54,11 +54,11 @@ bool rule_has_table_of_link(const struct link_rule *rule);
 bool link_has_lost_its_table(struct nl *pod, int ifindex);
 
 /* Adds a rule unless the pod has it. Without a priority it comes last before the main table's. */
-int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
+[[nodiscard]] int link_rule_add(struct nl *pod, struct link_rule *want, struct err *err);
 /* if_name is the link's name in the pod. A rule that exists is not added again. */
-int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
+[[nodiscard]] int link_rules_add(struct nl *pod, const struct device_config *config, const char *if_name, struct err *err);
 /* Appends the rules that link_rules_add() would add now. */
-int link_rules_list_missing(struct nl *pod, const struct device_config *config, const char *if_name, struct rule_list *to,
+[[nodiscard]] int link_rules_list_missing(struct nl *pod, const struct device_config *config, const char *if_name, struct rule_list *to,
 	struct err *err);
 /* Removes those that link_rules_add() has added for these parameters. */
-int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err);
+[[nodiscard]] int link_rules_remove(struct nl *pod, const struct rule_option *rules, size_t n, const char *if_name, struct err *err);

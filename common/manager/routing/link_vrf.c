@@ -10,7 +10,7 @@
 #define FIRST_TABLE 1000
 #define LAST_TABLE  1999
 
-static int check_is_vrf(const struct link_info *link, const struct vrf_option *vrf, struct err *err)
+[[nodiscard]] static int check_is_vrf(const struct link_info *link, const struct vrf_option *vrf, struct err *err)
 {
 	if (!link->vrf_table)
 		return err_set(err, ERR_CONFLICT, "the pod has a link '%s' of kind '%s'", vrf->name, link->kind);
@@ -26,7 +26,7 @@ static bool has_table(const void *ctx, const struct link_info *link)
 }
 
 /* Returns 1 if no VRF has it, and no route is in it. */
-static int is_free(struct nl *pod, uint32_t table, struct err *err)
+[[nodiscard]] static int is_free(struct nl *pod, uint32_t table, struct err *err)
 {
 	cleanup_link_info struct link_info other = {};
 	bool is_empty;
@@ -38,7 +38,7 @@ static int is_free(struct nl *pod, uint32_t table, struct err *err)
 	return err->kind == ERR_NOT_FOUND ? 1 : -1;
 }
 
-static int choose_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *ret, struct err *err)
+[[nodiscard]] static int choose_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *ret, struct err *err)
 {
 	int rc = vrf->table.v != 0;
 
@@ -52,7 +52,7 @@ static int choose_table(struct nl *pod, const struct vrf_option *vrf, uint32_t *
 	return rc < 0 ? -1 : 0;
 }
 
-static int open_vrf(struct nl *pod, const struct vrf_option *vrf, struct link_info *ret, struct err *err)
+[[nodiscard]] static int open_vrf(struct nl *pod, const struct vrf_option *vrf, struct link_info *ret, struct err *err)
 {
 	uint32_t table;
 

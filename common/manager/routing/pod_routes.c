@@ -23,7 +23,7 @@ static bool is_planned(const void *ctx UNUSED, const struct link_route *route)
 	return route_is_planned(route);
 }
 
-static int read_planned_table(
+[[nodiscard]] static int read_planned_table(
 	const struct pod_routing *pod, uint32_t table, struct route_list *to, struct err *err)
 {
 	const struct route_filter filter = {
@@ -131,7 +131,7 @@ static bool is_unclaimed_default(const void *pod, const struct link_route *route
 }
 
 /* Without a default route the pod has no network of its own in this family. */
-static int read_main_table(struct pod_routing *pod, struct err *err)
+[[nodiscard]] static int read_main_table(struct pod_routing *pod, struct err *err)
 {
 	struct route_filter filter = {family_of(pod), .table = RT_TABLE_MAIN,
 		.match = is_unclaimed_default, .ctx = pod};

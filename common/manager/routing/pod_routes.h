@@ -10,12 +10,12 @@
 
 /* Lists the routes of one family that netclaim has planned earlier. in_any_table: they may also be in the main
  * table and in those of a claim's rules, so the kernel must walk through all tables. */
-int pod_routes_read_planned(const struct pod_routing *pod, bool in_any_table,
+[[nodiscard]] int pod_routes_read_planned(const struct pod_routing *pod, bool in_any_table,
 	struct route_list *to, struct err *err);
 /* Adds the routes that the link has by its addresses, its parameters and IPv6 routers to pod->routes. */
-int pod_routes_add_link(
+[[nodiscard]] int pod_routes_add_link(
 	struct pod_routing *pod, const struct claimed_link *link, struct err *err);
 /* Adds the routes of eth0 to pod->routes. It takes them from CLUSTER_TABLE, whose routes are in `planned`, with the
  * present MTU of their originals. If that table is incomplete and are_needed is true, it reads the main table. */
-int pod_routes_add_own(struct pod_routing *pod, const struct route_list *planned,
+[[nodiscard]] int pod_routes_add_own(struct pod_routing *pod, const struct route_list *planned,
 	bool are_needed, struct err *err);

@@ -97,7 +97,8 @@ static bool has_role(const struct defaults *d, enum role role)
 	return false;
 }
 
-static int read_copies(struct nl *pod, int family, struct route_list *to, struct err *err)
+[[nodiscard]] static int read_copies(
+	struct nl *pod, int family, struct route_list *to, struct err *err)
 {
 	const struct route_filter filter = {family, .table = CLUSTER_TABLE,
 		.proto = CLUSTER_PROTO, .match = is_default_route};
@@ -157,7 +158,7 @@ static void find_lookalikes(struct defaults *d)
 }
 
 /* Replaces the contents of *d. */
-static int read_defaults(
+[[nodiscard]] static int read_defaults(
 	struct nl *pod, int family, uint32_t table, struct defaults *d, struct err *err)
 {
 	const struct route_filter filter = {family, .table = table, .match = is_default_route};
@@ -179,7 +180,7 @@ static int read_defaults(
 /* --- step 1 ------------------------------------------------------------------------------- */
 
 /* Deletes the route's copies with another metric. */
-static int delete_earlier_form(struct nl *pod, const struct defaults *d,
+[[nodiscard]] static int delete_earlier_form(struct nl *pod, const struct defaults *d,
 	const struct link_route *kept, struct err *err)
 {
 	LIST_FOR_EACH (const struct ranked_route, entry, d)
@@ -226,7 +227,7 @@ static bool is_vacated(const struct defaults *d, uint32_t metric)
 	return false;
 }
 
-static int add_in_front(
+[[nodiscard]] static int add_in_front(
 	struct nl *pod, const struct link_route *route, uint32_t former_metric, struct err *err)
 {
 	const bool v6 = ip_prefix_is_v6(&route->destination);
@@ -258,8 +259,8 @@ static int add_in_front(
 /* --- steps 2 and 3, and their reverse ----------------------------------------------------- */
 
 /* Gives a route another metric, unless a different route has that one. */
-static int move_route(struct nl *pod, const struct defaults *d, const struct link_route *route,
-	uint32_t metric, struct err *err)
+[[nodiscard]] static int move_route(struct nl *pod, const struct defaults *d,
+	const struct link_route *route, uint32_t metric, struct err *err)
 {
 	struct link_route moved = *route;
 
@@ -276,7 +277,7 @@ static int move_route(struct nl *pod, const struct defaults *d, const struct lin
 }
 
 /* The last route goes first, so that their order never changes. */
-static int demote_others(struct nl *pod, struct defaults *d, struct err *err)
+[[nodiscard]] static int demote_others(struct nl *pod, struct defaults *d, struct err *err)
 {
 	for (size_t i = d->n; i-- > 0;) {
 		const struct link_route *route = &d->v[i].route;
@@ -299,7 +300,8 @@ static bool is_at_front(const struct ranked_route *entry)
 }
 
 /* The routes stay at the front if another route would get ahead of them. */
-static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err *err)
+[[nodiscard]] static int move_to_ordinary(
+	struct nl *pod, const struct defaults *d, struct err *err)
 {
 	uint32_t end = IPV6_METRIC;
 
@@ -317,7 +319,8 @@ static int move_to_ordinary(struct nl *pod, const struct defaults *d, struct err
 	return 0;
 }
 
-static int take_ordinary_place(struct nl *pod, int family, uint32_t table, struct err *err)
+[[nodiscard]] static int take_ordinary_place(
+	struct nl *pod, int family, uint32_t table, struct err *err)
 {
 	cleanup_defaults struct defaults d = {};
 
@@ -381,7 +384,7 @@ static bool is_of_link_among(
 }
 
 /* Deletes the preferred routes of the outranked links that are in front of the wanted one, and lists them. */
-static int displace(struct nl *pod, const struct link_route *wanted,
+[[nodiscard]] static int displace(struct nl *pod, const struct link_route *wanted,
 	const struct strlist *outranked, struct route_list *displaced, struct err *err)
 {
 	const struct route_filter filter = {.family = ip_prefix_family(&wanted->destination),

@@ -14,9 +14,9 @@ uint32_t metric_before_demotion(uint32_t metric);
 bool route_is_preferred(const struct link_route *route);
 /* Adds the route in front of eth0's. It comes behind a default route that the pod has set and uses, and behind those of
  * earlier links that are preferred, unless outranked has their names. It keeps the place of a default route in `dropped`. */
-int preferred_route_add(struct nl *pod, const struct link_route *route,
+[[nodiscard]] int preferred_route_add(struct nl *pod, const struct link_route *route,
 	const struct strlist *outranked, const struct route_list *dropped, struct err *err);
 /* Demotes the routes of eth0 again if the cluster's plugin has renewed them, or a kill has interrupted that. */
-int preferred_route_complete(struct nl *pod, int family, struct err *err);
+[[nodiscard]] int preferred_route_complete(struct nl *pod, int family, struct err *err);
 /* Gives the demoted routes their metrics back, unless a preferred route or one of the pod is in front of them. */
-int preferred_route_restore(struct nl *pod, int family, struct err *err);
+[[nodiscard]] int preferred_route_restore(struct nl *pod, int family, struct err *err);

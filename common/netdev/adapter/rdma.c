@@ -73,8 +73,8 @@ static int add_device(struct nl_msg *msg, void *ctx)
 
 typedef bool matches_fn(struct nl *nl, const struct rdma_device *device, const void *sought);
 
-static int find(struct nl *nl, matches_fn *matches, const void *sought, struct rdma_device *ret,
-	struct err *err)
+[[nodiscard]] static int find(struct nl *nl, matches_fn *matches, const void *sought,
+	struct rdma_device *ret, struct err *err)
 {
 	cleanup_devices struct devices all = {};
 	struct nl_msg *msg = request(RDMA_NLDEV_CMD_GET, NLM_F_DUMP);

@@ -21,23 +21,24 @@ struct rdma_device {
 };
 
 /* Whether a device belongs to one namespace. */
-int rdma_is_exclusive(struct nl *nl, bool *ret, struct err *err);
+[[nodiscard]] int rdma_is_exclusive(struct nl *nl, bool *ret, struct err *err);
 
 /* These return 1 if there is no such device. The link is one of the socket's namespace. */
-int rdma_find_by_name(
+[[nodiscard]] int rdma_find_by_name(
 	struct nl *nl, const char *name, struct rdma_device *ret, struct err *err);
-int rdma_find_by_index(struct nl *nl, uint32_t index, struct rdma_device *ret, struct err *err);
-int rdma_find_by_link(
+[[nodiscard]] int rdma_find_by_index(
+	struct nl *nl, uint32_t index, struct rdma_device *ret, struct err *err);
+[[nodiscard]] int rdma_find_by_link(
 	struct nl *nl, const char *if_name, struct rdma_device *ret, struct err *err);
 
 /* The calling thread must be in the device's namespace: ib_device_set_netns_put(), drivers/infiniband/core/device.c. */
-int rdma_move(struct nl *nl, uint32_t index, int netns_fd, struct err *err);
-int rdma_rename(struct nl *nl, uint32_t index, const char *name, struct err *err);
+[[nodiscard]] int rdma_move(struct nl *nl, uint32_t index, int netns_fd, struct err *err);
+[[nodiscard]] int rdma_rename(struct nl *nl, uint32_t index, const char *name, struct err *err);
 
 /* A device in software, of kind "rxe" or "siw", on a link of the socket's namespace. It appears on the host. */
-int rdma_add(struct nl *nl, const char *name, const char *kind, const char *if_name,
-	struct err *err);
-int rdma_delete(struct nl *nl, uint32_t index, struct err *err);
+[[nodiscard]] int rdma_add(struct nl *nl, const char *name, const char *kind,
+	const char *if_name, struct err *err);
+[[nodiscard]] int rdma_delete(struct nl *nl, uint32_t index, struct err *err);
 
 /* The index of the address's RoCE v2 GID on port 1; -1: there is none. dir is the device's directory in sysfs. */
 int rdma_find_gid(int dir, const char *address);

@@ -44,7 +44,8 @@ static bool find_entry(int sys_fd, int device, const char *rdma, const char *cla
 	return search.number >= 0;
 }
 
-static int lacks_file(const char *rdma, const char *file, const char *module, struct err *err)
+[[nodiscard]] static int lacks_file(
+	const char *rdma, const char *file, const char *module, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
 		"RDMA device %s has no file %s: run 'modprobe %s' on the node, and name it in /etc/modules-load.d",
@@ -65,7 +66,7 @@ int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
 	return 0;
 }
 
-static int open_function(int sys_fd, const char *addr, struct err *err)
+[[nodiscard]] static int open_function(int sys_fd, const char *addr, struct err *err)
 {
 	cleanup_free char *path = xasprintf(PCI_DEVICES "/%s", addr);
 

@@ -11,10 +11,10 @@ struct rdma_files {
 };
 
 /* sys_fd: the root of sysfs. device: the directory of the PCI function. A failure names the missing module. */
-int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
+[[nodiscard]] int rdma_files_find(int sys_fd, int device, const char *rdma, bool needs_umad,
 	struct rdma_files *ret, struct err *err);
 /* The same for an example pod, which only needs to know that they exist. addr: of the PCI function. */
-int rdma_files_check(
+[[nodiscard]] int rdma_files_check(
 	int sys_fd, const char *addr, const char *rdma, bool needs_umad, struct err *err);
 /* One of the numbers. Returns false if the function has no such file. */
 bool rdma_files_uverbs(int sys_fd, const char *addr, const char *rdma, unsigned *ret);

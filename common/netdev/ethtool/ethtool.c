@@ -85,7 +85,7 @@ int ethtool_read_failed(const char *what, struct err *err)
 
 /* Only EOPNOTSUPP means that a driver lacks a setting. Other errors may last, too, as the firmware's about a port without a
  * module (ice_get_fecparam()), so they refuse no claim. The value is unknown then, and must not be restored as zero. */
-static int note_unread(struct strlist *to, const char *name, struct err *err)
+[[nodiscard]] static int note_unread(struct strlist *to, const char *name, struct err *err)
 {
 	if (errno == EOPNOTSUPP)
 		return 0;
@@ -135,7 +135,7 @@ static const char *find(const struct strlist *list, const char *name)
 	return "";
 }
 
-static int set(struct nl *nl, const char *name, const struct setting *setting,
+[[nodiscard]] static int set(struct nl *nl, const char *name, const struct setting *setting,
 	const char *numbers, struct err *err)
 {
 	uint32_t words[WORDS] = {setting->set};
@@ -160,7 +160,7 @@ static bool has_other_rss(const struct strlist *was, const struct strlist *is)
 
 /* Once the queues are as before, the driver's own table may be the one of before; it is preferred, because a
  * driver adjusts only that to later changes of queues. */
-static int restore_rss(
+[[nodiscard]] static int restore_rss(
 	struct nl *nl, const char *name, const struct strlist *was, struct err *err)
 {
 	cleanup_strlist struct strlist is = {};

@@ -11,4 +11,4 @@
  * not all of them while the link is down. */
 char *ethtool_link_read(struct nl *nl, const char *name);
 /* Sets what differs. */
-int ethtool_link_restore(struct nl *nl, const char *name, const char *text, struct err *err);
+[[nodiscard]] int ethtool_link_restore(struct nl *nl, const char *name, const char *text, struct err *err);

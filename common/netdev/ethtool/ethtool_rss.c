@@ -98,7 +98,7 @@ static uint32_t parse(const char *text, uint32_t *ret, uint32_t max)
 
 /* Makes a request of what was read. The byte after hfunc is input_xfrm from Linux 6.8 on; it is sent back as it is, because
  * 0 would turn symmetric hashing off (mlx5e_set_rxfh()). */
-static int set(struct nl *nl, const char *name, union rss *r, uint32_t table_size, uint32_t key_size, const char *what,
+[[nodiscard]] static int set(struct nl *nl, const char *name, union rss *r, uint32_t table_size, uint32_t key_size, const char *what,
 	struct err *err)
 {
 	r->head.cmd = ETHTOOL_SRSSH;
@@ -120,7 +120,7 @@ int ethtool_rss_reset(struct nl *nl, const char *name, struct err *err)
 }
 
 /* queues NULL: the first n */
-static int set_table(struct nl *nl, const char *name, union rss *r, const uint32_t *queues,
+[[nodiscard]] static int set_table(struct nl *nl, const char *name, union rss *r, const uint32_t *queues,
 	uint32_t n, struct err *err)
 {
 	const uint32_t size = r->head.indir_size;
@@ -155,7 +155,7 @@ int ethtool_rss_write_table(struct nl *nl, const char *name, const uint32_t *tab
 	return set_table(nl, name, r, table, size, err);
 }
 
-static int set_key(struct nl *nl, const char *name, union rss *r, const void *key, size_t len,
+[[nodiscard]] static int set_key(struct nl *nl, const char *name, union rss *r, const void *key, size_t len,
 	struct err *err)
 {
 	memcpy(table_of(r), key, len);

@@ -190,7 +190,7 @@ static const char *members_of(const struct ethtool_bits *bits, const char *name)
 	return NULL;
 }
 
-static int refuse_unknown(const struct ethtool_bits *bits, const char *name, struct err *err)
+[[nodiscard]] static int refuse_unknown(const struct ethtool_bits *bits, const char *name, struct err *err)
 {
 	size_t best = SIZE_MAX, distance;
 	const char *near = NULL;
@@ -205,14 +205,14 @@ static int refuse_unknown(const struct ethtool_bits *bits, const char *name, str
 	return err_set(err, ERR_INVALID, "%.64s: the link does not have it", name);
 }
 
-static int refuse_change(const char *name, bool on, struct err *err)
+[[nodiscard]] static int refuse_change(const char *name, bool on, struct err *err)
 {
 	return err_set(err, ERR_INVALID, "%s: the link does not let it be switched %s", name,
 		on ? "on" : "off");
 }
 
 /* Of a group those that can change; if none can, one that is on makes the group so. */
-static int want_members(struct ethtool_bits *bits, const char *name, const char *members, bool on,
+[[nodiscard]] static int want_members(struct ethtool_bits *bits, const char *name, const char *members, bool on,
 	struct err *err)
 {
 	bool can_change = false, is_on = false;
@@ -253,7 +253,7 @@ static void put_bit(struct nl_msg *msg, const char *name, bool value)
 	(void)nla_nest_end(msg, bit);
 }
 
-static int send_bits(
+[[nodiscard]] static int send_bits(
 	const struct ethtool_link *link, const struct ethtool_bits *bits, struct err *err)
 {
 	const bool features = bits->are_features;

@@ -16,7 +16,7 @@ struct ethtool_link {
 	const char *name;
 };
 /* Both arguments are borrowed. */
-int ethtool_open(struct nl *generic, const char *name, struct ethtool_link *ret, struct err *err);
+[[nodiscard]] int ethtool_open(struct nl *generic, const char *name, struct ethtool_link *ret, struct err *err);
 
 /* --- numbers ------------------------------------------------------------------------------ */
 
@@ -31,10 +31,10 @@ struct ethtool_number {
 };
 
 /* Reads those that are wanted; one that the driver does not report keeps its value. */
-int ethtool_read_numbers(const struct ethtool_link *link, enum ethtool_group group,
+[[nodiscard]] int ethtool_read_numbers(const struct ethtool_link *link, enum ethtool_group group,
 	struct ethtool_number *v, size_t n, struct err *err);
 /* Sets all at once. Drivers round some numbers: the value in v is then the driver's. */
-int ethtool_set_numbers(const struct ethtool_link *link, enum ethtool_group group,
+[[nodiscard]] int ethtool_set_numbers(const struct ethtool_link *link, enum ethtool_group group,
 	struct ethtool_number *v, size_t n, struct err *err);
 
 /* --- features and private flags ----------------------------------------------------------- */
@@ -53,18 +53,18 @@ struct ethtool_bits {
 	size_t n;
 };
 
-int ethtool_read_bits(
+[[nodiscard]] int ethtool_read_bits(
 	const struct ethtool_link *link, bool features, struct ethtool_bits *ret, struct err *err);
 /* Asks for a feature or flag. A feature can also be a group as `ethtool -k` shows it, by its long or short
  * name: "tcp-segmentation-offload", "tso". What a group and a single name ask for differently is as the later
  * call says. */
-int ethtool_want(struct ethtool_bits *bits, const char *name, bool on, struct err *err);
+[[nodiscard]] int ethtool_want(struct ethtool_bits *bits, const char *name, bool on, struct err *err);
 /* Sets what was asked for. The kernel accepts a change that the link does not make; this does not. */
-int ethtool_set_bits(
+[[nodiscard]] int ethtool_set_bits(
 	const struct ethtool_link *link, const struct ethtool_bits *bits, struct err *err);
 
 /* --- forward error correction ------------------------------------------------------------- */
 
 /* auto, off, rs, baser, llrs */
-int ethtool_set_fec(
+[[nodiscard]] int ethtool_set_fec(
 	const struct ethtool_link *link, const struct strlist *modes, struct err *err);

@@ -26,7 +26,7 @@ struct link_report {
 };
 
 /* Opens a non-blocking socket. It reports no link before link_reports_watch(). */
-int link_reports_open(bool with_routes, struct err *err);
+[[nodiscard]] int link_reports_open(bool with_routes, struct err *err);
 /* Reports changes of these links, because links of pods change all the time; of very many links also
  * those of some others. Does nothing if fd is -1. */
 void link_reports_watch(int fd, const int *ifindexes, size_t n);

@@ -101,7 +101,7 @@ static int on_address(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static int list(struct nl *nl, int ifindex, bool all, struct address_list *ret, struct err *err)
+[[nodiscard]] static int list(struct nl *nl, int ifindex, bool all, struct address_list *ret, struct err *err)
 {
 	/* an older kernel lists those of all links */
 	const struct ifaddrmsg body = {.ifa_index = (unsigned)ifindex};
@@ -168,7 +168,7 @@ void nl_put_ip(struct nl_msg *msg, int attr, const struct ip_prefix *ip)
 		nl_put(msg, attr, ip->bytes, ip->bits / 8);
 }
 
-static int set_address(
+[[nodiscard]] static int set_address(
 	struct nl *nl, int type, int ifindex, int flags, const struct link_address *a, struct err *err)
 {
 	const struct ip_prefix *subnet = a->peer.bits ? &a->peer : &a->local;

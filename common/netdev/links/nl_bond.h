@@ -21,4 +21,4 @@ struct new_bond {
 };
 
 /* The bond is down. ERR_CONFLICT: another link has the name. */
-int nl_bond_add(struct nl *nl, const struct new_bond *bond, struct err *err);
+[[nodiscard]] int nl_bond_add(struct nl *nl, const struct new_bond *bond, struct err *err);

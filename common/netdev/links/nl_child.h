@@ -26,7 +26,7 @@ struct new_child {
 };
 
 /* It is down. The kernel loads the module for its kind if necessary. */
-int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err);
+[[nodiscard]] int nl_child_add(struct nl *nl, const struct new_child *child, struct err *err);
 
 #define BURSTS_PER_S  100
 #define QUEUED_BURSTS 5
@@ -41,7 +41,8 @@ static inline uint32_t nl_rate_burst(const struct link_info *link, uint64_t bits
 }
 
 /* Replaces the link's queueing discipline by one that sends no more than this. */
-int nl_link_limit_rate(
+[[nodiscard]] int nl_link_limit_rate(
 	struct nl *nl, const struct link_info *link, uint64_t bits_per_s, struct err *err);
 /* Fails unless the link has that kind of queueing discipline. */
-int nl_link_check_rate_limit(struct nl *nl, const struct link_info *link, struct err *err);
+[[nodiscard]] int nl_link_check_rate_limit(
+	struct nl *nl, const struct link_info *link, struct err *err);

@@ -30,5 +30,5 @@ struct far_child_search {
 };
 
 /* host_netns_fd is the namespace of the socket. A namespace that cannot be read is left out. */
-int nl_far_child_search(struct nl *host, int host_netns_fd,
+[[nodiscard]] int nl_far_child_search(struct nl *host, int host_netns_fd,
 	const struct far_child_search *search, struct err *err);

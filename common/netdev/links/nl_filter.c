@@ -16,7 +16,7 @@
 #define PRIORITY 1u
 #define HANDLE   1u
 
-static int add_clsact(struct nl *nl, int ifindex, struct err *err)
+[[nodiscard]] static int add_clsact(struct nl *nl, int ifindex, struct err *err)
 {
 	const struct tcmsg body = {.tcm_ifindex = ifindex,
 		.tcm_handle = TC_H_MAKE(TC_H_CLSACT, 0),
@@ -49,7 +49,7 @@ static void put_direct_action(struct nl_msg *msg)
 	nl_put_u32(msg, TCA_BPF_FLAGS, TCA_BPF_FLAG_ACT_DIRECT);
 }
 
-static int put_program(struct nl *nl, int ifindex, uint32_t direction,
+[[nodiscard]] static int put_program(struct nl *nl, int ifindex, uint32_t direction,
 	const struct sock_filter *program, uint16_t n, void (*put_action)(struct nl_msg *msg),
 	struct err *err)
 {
@@ -70,7 +70,7 @@ static int put_program(struct nl *nl, int ifindex, uint32_t direction,
 	return nl_command(nl, msg, err);
 }
 
-static int set_verdicts(struct nl *nl, int ifindex, uint32_t direction,
+[[nodiscard]] static int set_verdicts(struct nl *nl, int ifindex, uint32_t direction,
 	const struct sock_filter *program, uint16_t n, struct err *err)
 {
 	if (add_clsact(nl, ifindex, err) < 0 ||

@@ -278,7 +278,7 @@ static struct link_info take_link(struct link_list *list)
 }
 
 /* Takes msg, which says of which link. */
-static int get_link(struct nl *nl, struct nl_msg *msg, struct link_info *ret, struct rtnl_link_stats64 *stats,
+[[nodiscard]] static int get_link(struct nl *nl, struct nl_msg *msg, struct link_info *ret, struct rtnl_link_stats64 *stats,
 	struct err *err)
 {
 	struct harvest h = {.max = 1, .stats = stats};
@@ -329,7 +329,7 @@ int nl_link_count(struct nl *nl, int ifindex, struct link_info *ret, struct rtnl
 }
 
 /* As nl_talk(), and -NLE_DUMP_INTR when links changed meanwhile and one may have been missed. */
-static int dump(struct nl *nl, const char *kind, struct nl_answer *a, struct err *err)
+[[nodiscard]] static int dump(struct nl *nl, const char *kind, struct nl_answer *a, struct err *err)
 {
 	cleanup_nl_msg struct nl_msg *msg = nl_link_request(RTM_GETLINK, NLM_F_DUMP, 0);
 
@@ -345,7 +345,7 @@ static int dump(struct nl *nl, const char *kind, struct nl_answer *a, struct err
 }
 
 /* The first max links that match, into *ret. kind is NULL, or that of all links that can match. */
-static int list(struct nl *nl, const char *kind, size_t max,
+[[nodiscard]] static int list(struct nl *nl, const char *kind, size_t max,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx, struct link_list *ret, struct err *err)
 {
 	const int tries = nl->is_pods ? NL_POD_DUMP_TRIES : NL_DUMP_TRIES;

@@ -159,7 +159,7 @@ size_t nl_parse_mac(const char *mac, uint8_t out[static LINK_MAC_SIZE / 3])
 	return parse_hex_pairs(mac, out, LINK_MAC_SIZE / 3);
 }
 
-static int set_address(
+[[nodiscard]] static int set_address(
 	struct nl *nl, int ifindex, int attr, const char *what, const char *mac, struct err *err)
 {
 	uint8_t bytes[LINK_MAC_SIZE / 3];

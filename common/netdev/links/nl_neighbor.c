@@ -50,7 +50,7 @@ static int on_neighbor(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struct neighbor_list *ret, struct err *err)
+[[nodiscard]] static int list(struct nl *nl, int ifindex, bool with_proxies, size_t max, struct neighbor_list *ret, struct err *err)
 {
 	struct harvest h = {.ifindex = ifindex, .max = max};
 
@@ -125,7 +125,7 @@ static struct nl_msg *entry_request(int type, int flags, struct ndmsg body, cons
 	return msg;
 }
 
-static int set_entry(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, uint16_t state, struct err *err)
+[[nodiscard]] static int set_entry(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, uint16_t state, struct err *err)
 {
 	const struct ndmsg body = {.ndm_ifindex = ifindex, .ndm_state = state, .ndm_flags = neighbor->flags};
 	uint8_t mac[LINK_MAC_SIZE / 3];

@@ -18,16 +18,16 @@ LIST_TYPE(neighbor_list, struct link_neighbor);
 #define MAX_LISTED_NEIGHBORS 256
 
 /* Lists those of a link that do not age, and its proxies: the first MAX_LISTED_NEIGHBORS. *ret is zeroed. */
-int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
+[[nodiscard]] int nl_neighbor_list(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* The same without proxies and without a limit, so it is not for a pod's namespace. */
-int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
+[[nodiscard]] int nl_neighbor_list_permanent(struct nl *nl, int ifindex, struct neighbor_list *ret, struct err *err);
 /* Replaces another entry for the address. The link must be up: its neighbors are lost when it goes down. */
-int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+[[nodiscard]] int nl_neighbor_set(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 /* Deletes the entry for its address, also one that the kernel has resolved. It is no error if there is none. */
-int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+[[nodiscard]] int nl_neighbor_remove(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
 
 /* Looks for a neighbor with this MAC address on any link; by its link-local address only if it is a router. Returns the link's index, or 0 if there is none. */
-int nl_neighbor_find(struct nl *nl, const char *mac, struct ip_prefix *ret, struct err *err);
+[[nodiscard]] int nl_neighbor_find(struct nl *nl, const char *mac, struct ip_prefix *ret, struct err *err);
 
 /* What the neighbor table has for one address. */
 struct neighbor_entry {
@@ -40,7 +40,7 @@ struct neighbor_entry {
 	uint64_t updated_ms;     /* how long ago its state changed */
 	char mac[LINK_MAC_SIZE]; /* "": it is not resolved */
 };
-int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
+[[nodiscard]] int nl_neighbor_get(struct nl *nl, int ifindex, const struct ip_prefix *address, struct neighbor_entry *ret, struct err *err);
 
 /* A host that the kernel has heard from within this time is not asked. */
 #define NEIGHBOR_FRESH_MS 5000
@@ -50,11 +50,11 @@ bool neighbor_entry_has_failed(const struct neighbor_entry *entry, uint64_t with
 /* Traffic depends on an entry that has a MAC address, so the next two functions leave such an entry alone. */
 
 /* Has the kernel send one ARP request or neighbor solicitation to all hosts, and keep the answer. */
-int nl_neighbor_solicit(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
-int nl_neighbor_forget_unresolved(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+[[nodiscard]] int nl_neighbor_solicit(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+[[nodiscard]] int nl_neighbor_forget_unresolved(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* Does to an entry what a packet for its host would do. The kernel verifies a stale entry some seconds later. */
-int nl_neighbor_use(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+[[nodiscard]] int nl_neighbor_use(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* For an address without an entry: makes one without sending anything. The kernel fills it when an answer arrives. */
-int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
+[[nodiscard]] int nl_neighbor_expect(struct nl *nl, int ifindex, const struct ip_prefix *address, struct err *err);
 /* Replaces the entry, and has the kernel ask this host by unicast. Only for a namespace without traffic. */
-int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);
+[[nodiscard]] int nl_neighbor_probe(struct nl *nl, int ifindex, const struct link_neighbor *neighbor, struct err *err);

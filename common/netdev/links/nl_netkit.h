@@ -9,5 +9,5 @@
 
 /* Creates the device in the namespace netns_fd, up, in one request. It can lease rx_queues - 1 queues.
  * ERR_CONFLICT: a link there has the name. EOPNOTSUPP in err->sys: the kernel has no netkit. */
-int nl_netkit_add_single(
+[[nodiscard]] int nl_netkit_add_single(
 	struct nl *nl, const char *name, int netns_fd, uint32_t rx_queues, struct err *err);

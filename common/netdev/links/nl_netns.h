@@ -10,6 +10,7 @@
 
 /* Reads the number of a namespace in the host's, or in the one that has the number seen_from there.
  * NETNS_NO_ID: it has none. */
-int nl_netns_id(struct nl *host, int netns_fd, int seen_from, int *ret, struct err *err);
+[[nodiscard]] int nl_netns_id(
+	struct nl *host, int netns_fd, int seen_from, int *ret, struct err *err);
 /* Reads its number in the host's, and gives it one if necessary. */
-int nl_netns_number(struct nl *host, int netns_fd, int *ret, struct err *err);
+[[nodiscard]] int nl_netns_number(struct nl *host, int netns_fd, int *ret, struct err *err);

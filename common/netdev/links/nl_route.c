@@ -164,7 +164,7 @@ static int on_route(struct nl_msg *msg, void *ctx)
 	return NL_OK;
 }
 
-static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct err *err)
+[[nodiscard]] static int list(struct nl *nl, struct harvest h, struct route_list *ret, struct err *err)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
 		struct nl_msg *msg = dump_request(families[i], RTA_OIF, (uint32_t)h.ifindex);
@@ -212,7 +212,7 @@ static int on_candidate(struct nl_msg *msg, void *ctx)
 }
 
 /* flags: RTM_F_*, by which the kernel filters too. */
-static int find(struct nl *nl, const struct route_filter *filter, unsigned flags, struct route_list *to, struct err *err)
+[[nodiscard]] static int find(struct nl *nl, const struct route_filter *filter, unsigned flags, struct route_list *to, struct err *err)
 {
 	struct route_search s = {.filter = filter, .max = to->n + MAX_FOUND_ROUTES + 1, .found = to};
 
@@ -525,7 +525,7 @@ static void describe(struct rtnl_route *to, const struct link_route *r)
 	add_next_hop(to, r);
 }
 
-static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags,
+[[nodiscard]] static int change(struct nl *nl, int (*build)(struct rtnl_route *, int, struct nl_msg **), int flags,
 	const struct link_route *route, struct err *err)
 {
 	struct rtnl_route *object;

@@ -31,7 +31,7 @@ LIST_TYPE(route_list, struct link_route);
 #define MAX_LISTED_ROUTES 256
 
 /* Lists the routes by this link in all tables, without temporary ones: the first MAX_LISTED_ROUTES. *ret is zeroed. */
-int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
+[[nodiscard]] int nl_route_list(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
 
 /* Which routes nl_route_find() lists. A zero selects all. The kernel filters by family, link, table and protocol. It still walks through
  * each table that it is asked for, but sends only the routes that are selected. */
@@ -45,12 +45,12 @@ struct route_filter {
 #define MAX_FOUND_ROUTES 1024
 /* Appends the selected unicast routes to *to. These include temporary ones, and those with several next hops or a nexthop
  * object, each by its first next hop. Fails if there are more than MAX_FOUND_ROUTES. */
-int nl_route_find(struct nl *nl, const struct route_filter *filter, struct route_list *to, struct err *err);
+[[nodiscard]] int nl_route_find(struct nl *nl, const struct route_filter *filter, struct route_list *to, struct err *err);
 /* The same for the on-link routes that the kernel has made from the prefixes of router advertisements. Their protocol does
  * not tell them from the routes of addresses, so the kernel selects them. */
-int nl_route_find_advertised_prefixes(struct nl *nl, int ifindex, struct route_list *to, struct err *err);
+[[nodiscard]] int nl_route_find_advertised_prefixes(struct nl *nl, int ifindex, struct route_list *to, struct err *err);
 /* Lists each next hop by this link, in all tables, as a route. There is no limit, so it is not for a pod's namespace. */
-int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
+[[nodiscard]] int nl_route_list_hops(struct nl *nl, int ifindex, struct route_list *ret, struct err *err);
 /* Whether the kernel sends to this address by this link, to one host and without a gateway. */
 bool nl_route_is_direct(struct nl *nl, int ifindex, const struct ip_prefix *address);
 /* Sets *ret to the route that a packet to this address would take. Returns false if there is none. */
@@ -71,20 +71,20 @@ struct route_question {
 	uint32_t mark;
 };
 /* Sets *ret to the route that the packet would take, with its table. If the kernel would not route it, err->sys says why. */
-int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link_route *ret, struct err *err);
+[[nodiscard]] int nl_route_ask(struct nl *nl, const struct route_question *packet, struct link_route *ret, struct err *err);
 /* A route with a prefix no longer than this counts as a default route: VPNs and routing daemons write one as 0.0.0.0/1 and
  * 128.0.0.0/1, or as 2000::/3. */
 #define DEFAULT_ROUTE_MAX_LEN 3
 /* Advances *table, at first 0, to the next table with a default route that uses the link: directly, as one of several next
  * hops, or by a nexthop object. Returns 1, or 0 if there is no further one. */
-int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err);
+[[nodiscard]] int nl_route_next_default(struct nl *nl, int ifindex, int family, uint32_t *table, struct err *err);
 /* The link of the main table's default route with the lowest metric, of IPv4 or else of IPv6; of several next hops the
  * first. *ret_ifindex is 0 if there is none. */
-int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err);
+[[nodiscard]] int nl_route_find_default(struct nl *nl, int *ret_ifindex, struct err *err);
 /* Whether the table has no route at all. */
-int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
+[[nodiscard]] int nl_route_table_is_empty(struct nl *nl, uint32_t table, bool *ret, struct err *err);
 /* Whether the table has a route of IPv4 by this link. Fails with ENOENT if nothing has ever used the table. */
-int nl_route_table_uses_link(struct nl *nl, uint32_t table, int ifindex, bool *ret, struct err *err);
+[[nodiscard]] int nl_route_table_uses_link(struct nl *nl, uint32_t table, int ifindex, bool *ret, struct err *err);
 
 /* The unicast routes in a route's table that have its destination, in whatever form they are. */
 struct route_rivals {
@@ -94,18 +94,18 @@ struct route_rivals {
 	uint32_t highest_metric;
 	bool has_foreign; /* one is neither the subnet of an address nor of this RTPROT_* */
 };
-int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_proto,
+[[nodiscard]] int nl_route_rivals(struct nl *nl, const struct link_route *route, uint8_t own_proto,
 	struct route_rivals *ret, struct err *err);
 
 /* The link must be up. ERR_CONFLICT: the table has a route to this destination with the same metric, maybe by another
  * link. */
-int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err);
+[[nodiscard]] int nl_route_add(struct nl *nl, const struct link_route *route, struct err *err);
 /* It takes the place of the route with the same destination and metric. */
-int nl_route_replace(struct nl *nl, const struct link_route *route, struct err *err);
+[[nodiscard]] int nl_route_replace(struct nl *nl, const struct link_route *route, struct err *err);
 /* Adds a route of IPv4 in front of those with the same destination and metric. */
-int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err);
+[[nodiscard]] int nl_route_prepend(struct nl *nl, const struct link_route *route, struct err *err);
 /* Deletes a route as it was listed or added. It is no error if there is none. */
-int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err);
+[[nodiscard]] int nl_route_del(struct nl *nl, const struct link_route *route, struct err *err);
 
 /* Reads a route's message, one next hop after the other. The kernel shows those of a nexthop object, too, unless
  * nexthop_compat_mode is off. */

@@ -99,7 +99,7 @@ bool nl_lacks_rules(const struct err *err)
 	return err->sys == EAFNOSUPPORT || err->sys == EOPNOTSUPP;
 }
 
-static int collect_rules(struct nl *nl, struct harvest h, struct rule_list *ret, struct err *err)
+[[nodiscard]] static int collect_rules(struct nl *nl, struct harvest h, struct rule_list *ret, struct err *err)
 {
 	const struct fib_rule_hdr body = {.family = (uint8_t)h.family};
 	struct nl_msg *msg = nl_request(RTM_GETRULE, NLM_F_DUMP, &body, sizeof(body));
@@ -155,7 +155,7 @@ static int describe(struct rtnl_rule *to, const struct link_rule *r)
 	return destination ? rtnl_rule_set_dst(to, destination) : 0;
 }
 
-static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl_msg **), int flags,
+[[nodiscard]] static int change(struct nl *nl, int (*build)(struct rtnl_rule *, int, struct nl_msg **), int flags,
 	const struct link_rule *rule, struct err *err)
 {
 	struct rtnl_rule *object = allocated(rtnl_rule_alloc());

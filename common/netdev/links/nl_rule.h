@@ -37,14 +37,14 @@ bool rule_list_has(const struct rule_list *rules, const struct link_rule *wanted
 
 /* Lists the rules of this family that look into a table, the first MAX_LISTED_RULES. proto: only those with this number;
  * 0: all. *ret is zeroed. */
-int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err);
+[[nodiscard]] int nl_rule_list(struct nl *nl, int family, uint8_t proto, struct rule_list *ret, struct err *err);
 /* The same for the rules for which match() returns true. Fails if there are more than MAX_LISTED_RULES. */
-int nl_rule_find(struct nl *nl, int family, bool (*match)(const struct link_rule *rule), struct rule_list *ret, struct err *err);
+[[nodiscard]] int nl_rule_find(struct nl *nl, int family, bool (*match)(const struct link_rule *rule), struct rule_list *ret, struct err *err);
 /* Whether the error means that the kernel has no rules of this family, as with ipv6.disable=1. It lists none then. */
 bool nl_lacks_rules(const struct err *err);
 /* ERR_CONFLICT: there is the same rule. */
-int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err);
+[[nodiscard]] int nl_rule_add(struct nl *nl, const struct link_rule *rule, struct err *err);
 /* Adds it behind all rules of its priority, also if there is the same rule. */
-int nl_rule_append(struct nl *nl, const struct link_rule *rule, struct err *err);
+[[nodiscard]] int nl_rule_append(struct nl *nl, const struct link_rule *rule, struct err *err);
 /* Deletes the first rule that has all that this one sets. */
-int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err);
+[[nodiscard]] int nl_rule_del(struct nl *nl, const struct link_rule *rule, struct err *err);

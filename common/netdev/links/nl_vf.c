@@ -260,7 +260,7 @@ static int on_pf(struct nl_msg *msg, void *ctx)
 }
 
 /* EMSGSIZE is no failure: the answer is cut. */
-static int look_for(struct nl *nl, const char *pf_name, struct sought *s, struct err *err)
+[[nodiscard]] static int look_for(struct nl *nl, const char *pf_name, struct sought *s, struct err *err)
 {
 	cleanup_nl_msg struct nl_msg *msg = nl_link_request(RTM_GETLINK, 0, 0);
 	struct nl_answer a = {.on_message = on_pf, .ctx = s, .is_long = true};
@@ -272,7 +272,7 @@ static int look_for(struct nl *nl, const char *pf_name, struct sought *s, struct
 	return err->sys == EMSGSIZE ? 1 : err_wrap(err, "looking up link '%s'", pf_name);
 }
 
-static int not_listed(const char *pf_name, struct err *err)
+[[nodiscard]] static int not_listed(const char *pf_name, struct err *err)
 {
 	(void)err_set(err, ERR_BUSY, "link '%s' does not report it now, as while an adapter is reset", pf_name);
 	err->sys = EAGAIN;
@@ -358,7 +358,7 @@ static struct rtnl_link_vf *change_new(unsigned vf)
 }
 
 /* Sends the change, and frees it. */
-static int change_send(struct nl *nl, const char *pf_name, struct rtnl_link_vf *change, struct err *err)
+[[nodiscard]] static int change_send(struct nl *nl, const char *pf_name, struct rtnl_link_vf *change, struct err *err)
 {
 	struct rtnl_link *link = allocated(rtnl_link_alloc());
 	struct nl_msg *msg = NULL;

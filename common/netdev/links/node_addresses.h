@@ -28,12 +28,13 @@ struct node_address {
 typedef void node_address_fn(void *ctx, const struct node_address *address);
 
 /* Calls each() for all of them. It may be called several times for the same one. */
-int node_addresses_list(struct nl *nl, node_address_fn *each, void *ctx, struct err *err);
+[[nodiscard]] int node_addresses_list(
+	struct nl *nl, node_address_fn *each, void *ctx, struct err *err);
 
 /* Has the kernel report changes on a socket of reports_open(). */
-int node_addresses_watch(int fd, struct err *err);
+[[nodiscard]] int node_addresses_watch(int fd, struct err *err);
 /* The same only for addresses and default routes, so that the links and routes of pods wake no process. */
-int node_addresses_watch_own(int fd, struct err *err);
+[[nodiscard]] int node_addresses_watch_own(int fd, struct err *err);
 /* Calls each() for what has changed since the last call. Returns false if reports were lost. */
 bool node_addresses_drain(int fd, node_address_fn *each, void *ctx);
 /* Calls each() for the addresses in these messages of rtnetlink. */

@@ -12,7 +12,7 @@
 
 /* Opens a raw netlink socket of this protocol (NETLINK_ROUTE, ...) in the namespace of this
  * process, bound, with an empty queue. Returns the descriptor, or -1. Never blocks. */
-int netlink_open(int protocol, struct err *err);
+[[nodiscard]] int netlink_open(int protocol, struct err *err);
 
 /* Does the same for a socket that another process has opened. Messages in its queue are dropped. */
-int netlink_connect(int fd, struct err *err);
+[[nodiscard]] int netlink_connect(int fd, struct err *err);

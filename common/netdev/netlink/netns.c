@@ -28,7 +28,7 @@ int netns_open_own(struct err *err)
 }
 
 /* 1 if both are the same file, 0 if not. */
-static int same_file(int a, int b, struct err *err)
+[[nodiscard]] static int same_file(int a, int b, struct err *err)
 {
 	struct stat sa, sb;
 
@@ -37,7 +37,7 @@ static int same_file(int a, int b, struct err *err)
 	return sa.st_dev == sb.st_dev && sa.st_ino == sb.st_ino;
 }
 
-static int refuse_own(int fd, int own, struct err *err)
+[[nodiscard]] static int refuse_own(int fd, int own, struct err *err)
 {
 	int same = same_file(fd, own, err);
 

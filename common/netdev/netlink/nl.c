@@ -35,7 +35,7 @@
 
 /* --- the socket --------------------------------------------------------------------------- */
 
-static int set_option(
+[[nodiscard]] static int set_option(
 	int fd, int level, int name, const void *value, socklen_t len, struct err *err)
 {
 	if (setsockopt(fd, level, name, value, len) < 0)
@@ -43,7 +43,7 @@ static int set_option(
 	return 0;
 }
 
-static int set_options(int fd, struct err *err)
+[[nodiscard]] static int set_options(int fd, struct err *err)
 {
 	static const int flags[] = {NETLINK_EXT_ACK, NETLINK_CAP_ACK, NETLINK_GET_STRICT_CHK};
 	const struct timeval timeout = {.tv_sec = ANSWER_TIMEOUT_S};
@@ -55,7 +55,7 @@ static int set_options(int fd, struct err *err)
 	return set_option(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout), err);
 }
 
-static int init(struct nl *nl, int protocol, int fd, struct err *err)
+[[nodiscard]] static int init(struct nl *nl, int protocol, int fd, struct err *err)
 {
 	cleanup_close int own =
 		fd < 0 ? netlink_open(protocol, err) : fcntl(fd, F_DUPFD_CLOEXEC, 0);

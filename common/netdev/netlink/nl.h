@@ -127,11 +127,11 @@ struct nl {
 /* Opens a socket in our own namespace if fd is -1; otherwise uses a duplicate of fd, a socket that
  * another process may have opened in another namespace and that netns_check_socket() has checked.
  * nl_fini() accepts a zeroed struct. */
-int nl_init(struct nl *nl, int fd, struct err *err);
+[[nodiscard]] int nl_init(struct nl *nl, int fd, struct err *err);
 /* The same for generic netlink. */
-int nl_init_generic(struct nl *nl, int fd, struct err *err);
+[[nodiscard]] int nl_init_generic(struct nl *nl, int fd, struct err *err);
 /* As nl_init(). Opening a socket makes the kernel load ib_core, so do it only for a claim that wants RDMA. */
-int nl_init_rdma(struct nl *nl, int fd, struct err *err);
+[[nodiscard]] int nl_init_rdma(struct nl *nl, int fd, struct err *err);
 void nl_fini(struct nl *nl);
 #define cleanup_nl __attribute__((cleanup(nl_fini)))
 /* Has a socket of our own namespace read links and addresses in a pod's, which has this number in ours, until
@@ -141,20 +141,20 @@ void nl_look_back(struct nl *nl);
 
 /* Reads the link with this name or alternative name; in the latter case ret->name differs. Call
  * link_info_fini() for *ret, also after a failure. */
-int nl_link_get(struct nl *nl, const char *name, struct link_info *ret, struct err *err);
+[[nodiscard]] int nl_link_get(struct nl *nl, const char *name, struct link_info *ret, struct err *err);
 /* Reads the link with this interface index. *ret as above. */
-int nl_link_get_by_index(struct nl *nl, int ifindex, struct link_info *ret, struct err *err);
+[[nodiscard]] int nl_link_get_by_index(struct nl *nl, int ifindex, struct link_info *ret, struct err *err);
 /* The same with its counters, as `ip -s link` shows them. */
-int nl_link_count(struct nl *nl, int ifindex, struct link_info *ret, struct rtnl_link_stats64 *ret_stats,
+[[nodiscard]] int nl_link_count(struct nl *nl, int ifindex, struct link_info *ret, struct rtnl_link_stats64 *ret_stats,
 	struct err *err);
 /* Finds the first link for which match() returns true; match() may be called twice for a link. *ret
  * as above. ERR_BUSY: it was not found, but links changed meanwhile, or the time limit for a pod's
  * links has expired. */
-int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link_info *link),
+[[nodiscard]] int nl_link_find(struct nl *nl, bool (*match)(const void *ctx, const struct link_info *link),
 	const void *ctx, struct link_info *ret, struct err *err);
 
 /* Finds all such links. *ret is zeroed. */
-int nl_link_find_all(struct nl *nl,
+[[nodiscard]] int nl_link_find_all(struct nl *nl,
 	bool (*match)(const void *ctx, const struct link_info *link), const void *ctx,
 	struct link_list *ret, struct err *err);
 /* Whether any link of the namespace has this MAC address. */
@@ -163,53 +163,53 @@ bool nl_has_link_with_mac(struct nl *nl, const char *mac);
 bool link_is_port_of(const void *master, const struct link_info *link);
 
 /* Lists the links of one kind, which is faster: the kernel leaves out the others. *ret is zeroed. */
-int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, struct err *err);
+[[nodiscard]] int nl_link_list_kind(struct nl *nl, const char *kind, struct link_list *ret, struct err *err);
 
 /* group is IFLA_GROUP, usually 0. The kernel loads the module for this kind if necessary.
  * ERR_CONFLICT: another link has the name. */
-int nl_link_add(
+[[nodiscard]] int nl_link_add(
 	struct nl *nl, const char *name, const char *kind, const char *mac, uint32_t group, struct err *err);
 /* A VRF that is up. ERR_CONFLICT: another link has the name. */
-int nl_link_add_vrf(
+[[nodiscard]] int nl_link_add_vrf(
 	struct nl *nl, const char *name, uint32_t table, uint32_t group, struct err *err);
-int nl_link_del(struct nl *nl, int ifindex, struct err *err);
+[[nodiscard]] int nl_link_del(struct nl *nl, int ifindex, struct err *err);
 /* Deletes all links of this IFLA_GROUP, which is not 0, in the time for one link. ERR_NOT_FOUND:
  * the group is empty. */
-int nl_link_del_group(struct nl *nl, uint32_t group, struct err *err);
+[[nodiscard]] int nl_link_del_group(struct nl *nl, uint32_t group, struct err *err);
 
-int nl_link_set_name(struct nl *nl, int ifindex, const char *name, struct err *err);
+[[nodiscard]] int nl_link_set_name(struct nl *nl, int ifindex, const char *name, struct err *err);
 /* "" removes it. It cannot be set when a link is created: net/core/rtnetlink.c, rtnl_create_link(). */
-int nl_link_set_alias(struct nl *nl, int ifindex, const char *alias, struct err *err);
+[[nodiscard]] int nl_link_set_alias(struct nl *nl, int ifindex, const char *alias, struct err *err);
 /* Sets both in one request: if this process is killed, either both are set or none. */
-int nl_link_set_alias_and_group(
+[[nodiscard]] int nl_link_set_alias_and_group(
 	struct nl *nl, int ifindex, const char *alias, uint32_t group, struct err *err);
-int nl_link_set_alias_and_up(struct nl *nl, int ifindex, const char *alias, struct err *err);
-int nl_link_set_number(
+[[nodiscard]] int nl_link_set_alias_and_up(struct nl *nl, int ifindex, const char *alias, struct err *err);
+[[nodiscard]] int nl_link_set_number(
 	struct nl *nl, int ifindex, enum link_number which, uint32_t value, struct err *err);
 /* LINK_FLAGS, all of them. */
-int nl_link_set_flags(struct nl *nl, int ifindex, unsigned flags, struct err *err);
-int nl_link_set_addr_gen_mode(struct nl *nl, int ifindex, int mode, struct err *err);
+[[nodiscard]] int nl_link_set_flags(struct nl *nl, int ifindex, unsigned flags, struct err *err);
+[[nodiscard]] int nl_link_set_addr_gen_mode(struct nl *nl, int ifindex, int mode, struct err *err);
 /* mac as in struct link_info. */
-int nl_link_set_mac(struct nl *nl, int ifindex, const char *mac, struct err *err);
-int nl_link_set_broadcast(struct nl *nl, int ifindex, const char *mac, struct err *err);
+[[nodiscard]] int nl_link_set_mac(struct nl *nl, int ifindex, const char *mac, struct err *err);
+[[nodiscard]] int nl_link_set_broadcast(struct nl *nl, int ifindex, const char *mac, struct err *err);
 /* EBUSY in err->sys: a BPF link holds the program, and only its owner can detach it. */
-int nl_link_detach_xdp(struct nl *nl, int ifindex, enum link_xdp which, struct err *err);
+[[nodiscard]] int nl_link_detach_xdp(struct nl *nl, int ifindex, enum link_xdp which, struct err *err);
 /* master is the index of a bridge, bond or VRF. The link loses its routes and addresses of IPv6. */
-int nl_link_set_master(struct nl *nl, int ifindex, int master, struct err *err);
-int nl_link_set_up(struct nl *nl, int ifindex, bool up, struct err *err);
-int nl_link_add_altname(struct nl *nl, int ifindex, const char *altname, struct err *err);
-int nl_link_del_altname(struct nl *nl, int ifindex, const char *altname, struct err *err);
+[[nodiscard]] int nl_link_set_master(struct nl *nl, int ifindex, int master, struct err *err);
+[[nodiscard]] int nl_link_set_up(struct nl *nl, int ifindex, bool up, struct err *err);
+[[nodiscard]] int nl_link_add_altname(struct nl *nl, int ifindex, const char *altname, struct err *err);
+[[nodiscard]] int nl_link_del_altname(struct nl *nl, int ifindex, const char *altname, struct err *err);
 
 /* Moves a link into another namespace and renames it. It arrives down, without addresses, and maybe
  * with another ifindex. want_ifindex, if not 0, is its index there; if another link has it the call
  * fails with EBUSY and changes nothing. Kernels before 5.13 ignore it. Otherwise not atomic: after
  * a failure the link may have moved, with its old or new name. */
-int nl_link_move(struct nl *nl, int ifindex, int netns_fd, const char *name, int want_ifindex,
+[[nodiscard]] int nl_link_move(struct nl *nl, int ifindex, int netns_fd, const char *name, int want_ifindex,
 	struct err *err);
 /* Like nl_link_move(), and brings the link up there, in one request: if this process is killed,
  * either all is done or nothing. name must not be one of the link's alternative names, which the
  * kernel does not check. */
-int nl_link_move_up(
+[[nodiscard]] int nl_link_move_up(
 	struct nl *nl, int ifindex, int netns_fd, const char *name, struct err *err);
 
 /* --- addresses ---------------------------------------------------------------------------- */
@@ -241,18 +241,18 @@ const struct link_address *address_list_find(const struct address_list *list, co
 bool link_address_is_of_the_kernel(const struct link_address *a);
 /* Lists the permanent addresses of a link in the kernel's order, without those that the kernel has
  * added itself. *ret is zeroed. */
-int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
+[[nodiscard]] int nl_address_list(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
 /* The same with temporary ones and those of the kernel. */
-int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
+[[nodiscard]] int nl_address_list_all(struct nl *nl, int ifindex, struct address_list *ret, struct err *err);
 /* Whether any link has the address. Also true if that cannot be read. */
 bool nl_address_is_anywhere(struct nl *nl, const struct ip_prefix *address);
 /* ERR_CONFLICT: the link has this address. ERR_INVALID: it is none, or mixes the families. */
-int nl_address_add(
+[[nodiscard]] int nl_address_add(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
 /* It is no error if the link does not have it. */
-int nl_address_del(struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
+[[nodiscard]] int nl_address_del(struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
 /* Gives an address that the link has these flags, metric and lifetimes. */
-int nl_address_change(
+[[nodiscard]] int nl_address_change(
 	struct nl *nl, int ifindex, const struct link_address *address, struct err *err);
 
 /* --- virtual functions, through their physical function ----------------------------------- */
@@ -292,7 +292,7 @@ struct vf_port {
 /* ERR_NOT_FOUND: the link has no virtual function with this index, or its driver has no settings for them. ERR_BUSY
  * with EAGAIN: the driver does not report the function now. Returns 1 if the kernel's answer is truncated before it;
  * err has the details. */
-int nl_vf_get(
+[[nodiscard]] int nl_vf_get(
 	struct nl *nl, const char *pf_name, unsigned vf, struct vf_port *ret, struct err *err);
 /* All ports that the kernel shows now. The caller frees v, also after a failure. */
 struct vf_port_list {
@@ -303,7 +303,7 @@ struct vf_port_list {
 	size_t n;
 	bool is_resetting; /* the driver leaves some out for the moment */
 };
-int nl_vf_list(struct nl *nl, const char *pf_name, struct vf_port_list *ret, struct err *err);
+[[nodiscard]] int nl_vf_list(struct nl *nl, const char *pf_name, struct vf_port_list *ret, struct err *err);
 /* The MAC addresses of all ports, by the functions' index, each VF_MAC_DIGITS hexadecimal digits. Those that the kernel's answer
  * does not show are missing at the end. The caller frees it; NULL: a failure, or ERR_BUSY as above. */
 #define VF_MAC_DIGITS 12
@@ -314,12 +314,12 @@ struct vf_stats_list {
 	struct rtnl_link_stats64 *v;
 	size_t n;
 };
-int nl_vf_count(struct nl *nl, const char *pf_name, struct vf_stats_list *ret, struct err *err);
+[[nodiscard]] int nl_vf_count(struct nl *nl, const char *pf_name, struct vf_stats_list *ret, struct err *err);
 /* VF_NO_MAC: the function may choose its address itself again. */
-int nl_vf_set_mac(struct nl *nl, const char *pf_name, unsigned vf, const char *mac, struct err *err);
-int nl_vf_set_vlan(struct nl *nl, const char *pf_name, unsigned vf, const struct vf_vlan *vlan,
+[[nodiscard]] int nl_vf_set_mac(struct nl *nl, const char *pf_name, unsigned vf, const char *mac, struct err *err);
+[[nodiscard]] int nl_vf_set_vlan(struct nl *nl, const char *pf_name, unsigned vf, const struct vf_vlan *vlan,
 	struct err *err);
 /* Sets the port to numbers[which]. The kernel sets both rates at once, so the other one must be there, too. */
-int nl_vf_set_guids(struct nl *nl, const char *pf_name, unsigned vf, const struct vf_port *wanted, struct err *err);
-int nl_vf_set_number(struct nl *nl, const char *pf_name, unsigned vf, enum vf_number which,
+[[nodiscard]] int nl_vf_set_guids(struct nl *nl, const char *pf_name, unsigned vf, const struct vf_port *wanted, struct err *err);
+[[nodiscard]] int nl_vf_set_number(struct nl *nl, const char *pf_name, unsigned vf, enum vf_number which,
 	const uint32_t numbers[static VF_NUMBER_MAX], struct err *err);

@@ -17,4 +17,4 @@ struct nl_family {
 	uint32_t monitor;  /* its multicast group of this name; 0: none */
 };
 /* Asks the kernel for a family, by its name. A kernel without it: ERR_NOT_FOUND, and *ret is zero. */
-int nl_generic_family(struct nl *nl, const char *name, struct nl_family *ret, struct err *err);
+[[nodiscard]] int nl_generic_family(struct nl *nl, const char *name, struct nl_family *ret, struct err *err);

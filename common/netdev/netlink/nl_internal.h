@@ -63,17 +63,17 @@ void nl_read_altnames(struct strlist *out, const struct nlattr *list);
 /* Sends the request and reads until the kernel has acknowledged or refused it, or has completed a
  * dump. Returns 0, or -1 with the errno in err->sys; ERR_BUSY: longer than NL_SHORT_LIST, and not complete at end_ms.
  * -NLE_DUMP_INTR: the listed objects changed meanwhile, and some may be missing. */
-int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err);
+[[nodiscard]] int nl_talk(struct nl *nl, struct nl_msg *msg, struct nl_answer *a, struct err *err);
 /* Like nl_talk(), and frees msg. */
-int nl_ask(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, struct err *err);
+[[nodiscard]] int nl_ask(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, struct err *err);
 /* The same for a request without an answer. */
-int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
+[[nodiscard]] int nl_command(struct nl *nl, struct nl_msg *msg, struct err *err);
 /* The same, with the arguments of err_wrap() for a failure. */
 #define NL_APPLY(nl, msg, err, ...)                                                            \
 	(nl_command(nl, msg, err) < 0 ? err_wrap(err, __VA_ARGS__) : 0)
 
 /* nl_command() for an address or a route of this family. Its error names a kernel without IPv6 as the cause. */
-int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err);
+[[nodiscard]] int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err);
 
 /* How often a dump is repeated that changes made inconsistent. Root in a pod may make thousands of links, addresses
  * or rules and change them all the time, and one manager serves all pods: a call for one has 1.5 s in all
@@ -88,7 +88,7 @@ int nl_ip_command(struct nl *nl, struct nl_msg *msg, bool is_v6, struct err *err
 /* Sends the request of a dump, which it frees, until nothing has changed meanwhile. found is where each() keeps its result, such
  * as the length of a list: before a repetition, and after a failure, its size bytes become what they were. ERR_BUSY: there were
  * changes during each try. */
-int nl_collect(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, void *found, size_t size, struct err *err);
+[[nodiscard]] int nl_collect(struct nl *nl, struct nl_msg *msg, nl_each_fn *each, void *ctx, void *found, size_t size, struct err *err);
 
 /* --- addresses ---------------------------------------------------------------------------- */
 

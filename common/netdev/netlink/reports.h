@@ -9,9 +9,9 @@
 #include "common/base/err.h"
 
 /* Opens a non-blocking socket without groups. what: for error messages. */
-int reports_open(int protocol, const char *what, struct err *err);
+[[nodiscard]] int reports_open(int protocol, const char *what, struct err *err);
 /* Subscribes to these groups, one bit each. */
-int reports_join(int fd, uint32_t groups, const char *what, struct err *err);
+[[nodiscard]] int reports_join(int fd, uint32_t groups, const char *what, struct err *err);
 /* Whether a message has arrived, or was dropped, since the last reports_drain(). */
 bool reports_are_waiting(int fd);
 /* Calls each for every message from the kernel that has arrived. It is aligned as a struct nlmsghdr,

@@ -46,19 +46,19 @@ void pci_device_addr(const char *device, char out[static PCI_ADDR_SIZE]);
 void pci_device_name(const char *addr, char out[static PCI_ADDR_SIZE]);
 
 /* A descriptor of sysfs. */
-int pci_open(const char *root, struct err *err);
+[[nodiscard]] int pci_open(const char *root, struct err *err);
 /* Its PCI_DEVICES. ERR_UNAVAILABLE: a sysfs without it is not one device less. */
-int pci_open_devices(int sys_fd, struct err *err);
+[[nodiscard]] int pci_open_devices(int sys_fd, struct err *err);
 
 /* The function whose link this is, also if it is behind a device of another bus. */
-int pci_addr_of_link(int sys_fd, const char *if_name, char out[static PCI_ADDR_SIZE], struct err *err);
+[[nodiscard]] int pci_addr_of_link(int sys_fd, const char *if_name, char out[static PCI_ADDR_SIZE], struct err *err);
 /* What is known of that function; nothing if no function has this link. */
 void pci_function_read(int sys_fd, const char *if_name, struct pci_function *ret);
 
 /* Parts of it. */
-int pci_driver_read(int device, char out[static PCI_TEXT_SIZE], struct err *err);
+[[nodiscard]] int pci_driver_read(int device, char out[static PCI_TEXT_SIZE], struct err *err);
 /* name: vendor or device. "0x8086" */
-int pci_id_read(int device, const char *name, char out[static PCI_TEXT_SIZE], struct err *err);
+[[nodiscard]] int pci_id_read(int device, const char *name, char out[static PCI_TEXT_SIZE], struct err *err);
 /* Each fills its part of *ret, which is as PCI_SURROUNDINGS_INIT has it: PCIe root and NUMA node; RDMA device and clock. */
 void pci_place_read(int devices, int device, const char *addr, struct pci_surroundings *ret);
 void pci_children_read(int device, struct pci_surroundings *ret);

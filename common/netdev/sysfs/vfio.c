@@ -57,7 +57,8 @@ static bool check_member(void *ctx, int devices, const char *name)
 }
 
 /* 1: it is in no group. */
-static int check_alone(int sys_fd, const char *addr, unsigned *ret_group, struct err *err)
+[[nodiscard]] static int check_alone(
+	int sys_fd, const char *addr, unsigned *ret_group, struct err *err)
 {
 	cleanup_close int devices = pci_open_devices(sys_fd, err);
 	struct search s = {.addr = addr, .err = err};
@@ -72,7 +73,7 @@ static int check_alone(int sys_fd, const char *addr, unsigned *ret_group, struct
 		       : s.rc;
 }
 
-static int refuse_no_iommu(const char *addr, struct err *err)
+[[nodiscard]] static int refuse_no_iommu(const char *addr, struct err *err)
 {
 	return err_set(err, ERR_INVALID,
 		"no IOMMU protects the node from function %s: " NO_IOMMU, addr);

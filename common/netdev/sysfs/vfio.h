@@ -14,12 +14,12 @@ struct vfio_group {
 };
 
 /* Fails unless the function can be bound to vfio-pci for one claim. no_iommu: also on a node without an IOMMU. */
-int vfio_check_bind(int sys_fd, const char *addr, bool no_iommu, struct err *err);
+[[nodiscard]] int vfio_check_bind(int sys_fd, const char *addr, bool no_iommu, struct err *err);
 /* The group of a function that is bound to it. Fails unless its file may be given to one claim. */
-int vfio_group_of(
+[[nodiscard]] int vfio_group_of(
 	int sys_fd, const char *addr, bool no_iommu, struct vfio_group *ret, struct err *err);
 /* N of its file /dev/vfio/devices/vfioN. */
-int vfio_cdev_of(int sys_fd, const char *addr, unsigned *ret, struct err *err);
+[[nodiscard]] int vfio_cdev_of(int sys_fd, const char *addr, unsigned *ret, struct err *err);
 /* Whether a process has the bound function open. Unbinding would wait for it, and no signal ends that. */
 bool vfio_is_open(int sys_fd, const char *addr);
 
