@@ -11,6 +11,7 @@
  */
 #include "draplugind/rpc.h"
 
+#include <stdckdint.h>
 #include <utlist.h>
 
 /* For a restart of statd, which may take long on a busy node. The kubelet repeats a prepare that has failed after
@@ -119,10 +120,10 @@ void dra_rpc_call(struct dra_rpc *rpc, enum api_method method, const struct clai
 	uint64_t wanted_ms, rpc_done_cb *cb, void *ctx)
 {
 	struct dra_rpc_call *call = NEW(struct dra_rpc_call, .rpc = rpc, .method = method, .cb = cb, .ctx = ctx);
-	uint64_t now = now_ms();
 
 	rec_copy(api_method_info(method)->request, &call->claim, claim);
-	call->deadline_ms = wanted_ms > UINT64_MAX - now ? UINT64_MAX : now + wanted_ms;
+	if (ckd_add(&call->deadline_ms, now_ms(), wanted_ms))
+		call->deadline_ms = UINT64_MAX;
 	(void)uv_timer_init(rpc->statd.loop, &call->waiting);
 	call->waiting.data = call;
 	DL_APPEND(rpc->calls, call);

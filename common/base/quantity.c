@@ -6,6 +6,7 @@
  */
 #include "common/base/quantity.h"
 
+#include <stdckdint.h>
 #include <stddef.h>
 #include <string.h>
 
@@ -100,7 +101,7 @@ static bool scale_up(wide *value, struct scale scale)
 
 	for (int i = 0; i < scale.ten; i++)
 		factor *= 10; /* at most 10^27 or 2^60 * 10^9 */
-	return !__builtin_mul_overflow(*value, factor, value);
+	return !ckd_mul(value, *value, factor);
 }
 
 static void scale_down(wide *value, int digits)

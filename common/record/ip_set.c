@@ -3,6 +3,7 @@
 
 #include <endian.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <string.h>
 
 #include "common/base/siphash.h"
@@ -353,7 +354,7 @@ static uint64_t find_common(const struct ip_set *a, const struct ip_set *b, stru
 				both.last = span->last;
 			if (to)
 				ip_set_append(to, both);
-			if (__builtin_add_overflow(count, span_count(&both), &count))
+			if (ckd_add(&count, count, span_count(&both)))
 				count = UINT64_MAX;
 		}
 	}
@@ -405,7 +406,7 @@ uint64_t ip_set_count(const struct ip_set *set)
 	uint64_t count = 0;
 
 	for (size_t i = 0; i < set->n; i++)
-		if (__builtin_add_overflow(count, span_count(&set->v[i]), &count))
+		if (ckd_add(&count, count, span_count(&set->v[i])))
 			return UINT64_MAX;
 	return count;
 }

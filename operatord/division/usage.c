@@ -2,6 +2,7 @@
 #include "operatord/division/usage.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 
 /* Returns whether any of the addresses is in the ranges. */
 static bool append_common(
@@ -62,7 +63,8 @@ struct usage usage_of(const struct world *w, const struct ip_set *ranges)
 	ip_set_add(&rest, ranges);
 	u.used = remove_counted(&rest, &used);
 	u.of_other_hosts = remove_counted(&rest, &of_hosts);
-	u.used += MIN(u.of_other_hosts, UINT64_MAX - u.used);
+	if (ckd_add(&u.used, u.used, u.of_other_hosts))
+		u.used = UINT64_MAX;
 	u.held = remove_counted(&rest, &held);
 	u.reserved = remove_counted(&rest, &w->reserved);
 	u.free = ip_set_count(&rest);

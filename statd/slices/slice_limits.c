@@ -11,6 +11,7 @@
  */
 #include "statd/slices/slice_limits.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #include "common/base/util.h"
@@ -243,6 +244,8 @@ struct range {
 
 [[nodiscard]] static int check_range(const struct range *r, struct quantity capacity, struct err *err)
 {
+	int64_t first; /* value after min */
+
 	if (quantity_compare(r->min, capacity) > 0 || quantity_compare(r->preset, r->min) < 0)
 		return err_set(err, ERR_INVALID,
 			"the range's min is more than the capacity or the default");
@@ -252,8 +255,7 @@ struct range {
 			"the range's max is more than the capacity or less than the default");
 	if (!r->has_step)
 		return 0;
-	if (r->step.whole == 0 || r->step.whole > INT64_MAX - r->min.whole ||
-		r->min.whole + r->step.whole > capacity.whole)
+	if (r->step.whole == 0 || ckd_add(&first, r->min.whole, r->step.whole) || first > capacity.whole)
 		return err_set(err, ERR_INVALID,
 			"the range's step is 0, or more than what is between min and the "
 			"capacity");
