@@ -244,7 +244,7 @@ struct range {
 
 [[nodiscard]] static int check_range(const struct range *r, struct quantity capacity, struct err *err)
 {
-	int64_t first; /* value after min */
+	uint64_t first; /* value after min */
 
 	if (quantity_compare(r->min, capacity) > 0 || quantity_compare(r->preset, r->min) < 0)
 		return err_set(err, ERR_INVALID,
