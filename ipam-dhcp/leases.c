@@ -258,7 +258,9 @@ void leases_renew(struct leases *l, const struct address_leased *request, int *f
 	/* a renewal may have changed it while statd was not running */
 	if (session_lease(d->session))
 		session_result(d->session, &result);
-	rpc_reply(call, &(struct address_renewed){session_lease(d->session) ? &result : NULL}, NULL);
+	(void)session_problem(d->session, &err);
+	rpc_reply(call, &(struct address_renewed){.lease = session_lease(d->session) ? &result : NULL,
+		.overdue = session_is_overdue(d->session) ? err.message : NULL}, NULL);
 	rec_fini(&rec_address_result, &result);
 }
 

@@ -134,6 +134,11 @@ void session_result(const struct session *s, struct address_result *ret)
 		ret->client_mac = format_mac(s->client.id.duid_mac);
 }
 
+bool session_is_overdue(const struct session *s)
+{
+	return s->client.is_overdue && !s->client.is_over && !s->client.is_withheld;
+}
+
 int session_problem(const struct session *s, struct err *err)
 {
 	if (s->client.problem.kind == ERR_NONE && s->vlan)
@@ -537,10 +542,6 @@ int session_keep(struct session *s, int *fd, const struct address_leased *reques
 		memcpy(s->client.id.mac, s->source, MAC_SIZE);
 	s->client.is_in_use = true;
 	s->client.is_seeking = false;
-	if (s->client.is_overdue) { /* this call clears statd's problem, so it is reported again */
-		s->client.is_overdue = false;
-		s->client.due_ms = now_ms();
-	}
 	return watch(s, err);
 }
 

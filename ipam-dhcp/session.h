@@ -49,5 +49,6 @@ bool session_is_seeking(const struct session *s);
 bool session_has_substitute(const struct session *s);
 /* Fills *ret with the lease as statd gets it, after the event leased or kept. */
 void session_result(const struct session *s, struct address_result *ret);
+bool session_is_overdue(const struct session *s); /* session_problem() says why */
 /* Why there is none; returns -1. */
 [[nodiscard]] int session_problem(const struct session *s, struct err *err);

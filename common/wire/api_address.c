@@ -124,4 +124,6 @@ RECORD(rec_address_lost, struct address_lost, "lost lease", NULL, "a lease that 
 
 RECORD(rec_address_renewed, struct address_renewed, "kept lease", NULL, "answer to address.renew",
 	REC_SUB(struct address_renewed, lease, "lease", REC_OPTIONAL, struct address_result, &rec_address_result,
-		"the server's last answer; unset: this process has had none for the lease"));
+		"the server's last answer; unset: this process has had none for the lease"),
+	REC_STR(struct address_renewed, overdue, "overdue", REC_OPTIONAL, REC_MAX_TEXT, NULL,
+		"why no server renews the lease, which still runs"));

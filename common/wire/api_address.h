@@ -83,6 +83,7 @@ struct address_leased {
 struct address_renewed {
 	struct address_result *
 		lease; /* the server's last answer; NULL: this process has had none for the lease */
+	char *overdue; /* why no server renews the lease, which still runs; or NULL */
 };
 struct address_lost {
 	char *id, *reason; /* NULL: there is a lease */

@@ -87,7 +87,7 @@ static void renewal_failed(struct goal *g, struct allocation *a, const struct er
 	} else {
 		g->silent = PEER_NONE;
 	}
-	renewal_end(g, a, &why);
+	renewal_end(g, a, &why, NULL);
 }
 
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err)
@@ -548,15 +548,15 @@ static void take_new_lease(
 		dhcp_use_lease(g, a);
 }
 
-/* lease may be NULL. */
 static void take_renewal(
-	struct goal *g, struct allocation *a, const struct address_result *lease)
+	struct goal *g, struct allocation *a, const struct address_renewed *answer)
 {
+	const struct address_result *lease = answer->lease;
 	const bool is_wanted = a->is_seeking && lease_is_sought(g->s, allocation_row(g, a));
 
 	if (!a->is_seeking)
 		lease_take_answer(g, a, lease);
-	renewal_end(g, a, NULL);
+	renewal_end(g, a, NULL, answer->overdue);
 	if (is_wanted && lease && !a->declined)
 		take_new_lease(g, a, lease);
 	else
@@ -581,7 +581,7 @@ static void on_asked(struct goal *g, struct allocation *a, const struct err *err
 	} else if (g->now.step == STEP_RELEASE) {
 		forget_lease(g, a);
 	} else {
-		take_renewal(g, a, ((const struct address_renewed *)result)->lease);
+		take_renewal(g, a, result);
 	}
 }
 

@@ -379,7 +379,8 @@ uint64_t lease_steps_of_renewal(const struct statd *s, const struct alloc_row *r
 	return DUE(STEP_RENEW) | DUE_IF(lease_is_sought(s, row), STEP_SURVEY);
 }
 
-void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err)
+void lease_set_renewal(
+	struct goal *g, struct allocation *a, const struct err *err, const char *overdue)
 {
 	struct alloc_row row;
 
@@ -389,7 +390,7 @@ void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *e
 
 		end_lease(g, a, &row, why);
 	} else {
-		set_not_renewed(g, a, &row, err ? err->message : NULL);
+		set_not_renewed(g, a, &row, err ? err->message : overdue);
 	}
 	(void)allocation_put(g, a, &row);
 }

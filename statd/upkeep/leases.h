@@ -30,8 +30,9 @@
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
 /* STEP_RENEW and what must precede it; none if the lease cannot be renewed. */
 uint64_t lease_steps_of_renewal(const struct statd *s, const struct alloc_row *row);
-/* Gives the row the problem that its lease is not renewed. err NULL: it is renewed. */
-void lease_set_renewal(struct goal *g, struct allocation *a, const struct err *err);
+/* Gives the row the problem that its lease is not renewed. If err and overdue are NULL, it is renewed. */
+void lease_set_renewal(
+	struct goal *g, struct allocation *a, const struct err *err, const char *overdue);
 
 /* Keeps a report of ipam-dhcp for the claim's next settle, which calls lease_take_news(). */
 void lease_add_news(struct node_claim *claim, const struct address_lost *news);

@@ -90,12 +90,13 @@ void renewals_await_end(struct statd *s, struct rec_int left)
 		retry_in(&s->goals.retries, alarm, delay_ms);
 }
 
-void renewal_end(struct goal *g, struct allocation *a, const struct err *err)
+void renewal_end(
+	struct goal *g, struct allocation *a, const struct err *err, const char *overdue)
 {
 	/* read first: a lease that ends during lease_set_renewal() must get its alarm too */
 	const struct rec_int left = lease_seconds_left(allocation_row(g, a));
 
-	lease_set_renewal(g, a, err);
+	lease_set_renewal(g, a, err, overdue);
 	if (err && left.v > 0 && left.set)
 		set_lease_alarm(g->s, (uint64_t)left.v * 1000);
 	else if (!err)

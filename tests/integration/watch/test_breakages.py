@@ -102,6 +102,7 @@ def test_problems_keep_their_times_over_a_restart_and_end_without_statd(node):
     node.wait_status_written()
     before = times_of_problems(node)
     restart_statd(node)
+    node.wait_rounds(2)  # by then each daemon has told the new statd what it knows
     node.wait_problems(wanted)
     assert times_of_problems(node).items() >= before.items()
     node.kill("statd")
