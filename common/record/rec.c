@@ -34,17 +34,6 @@ void strmap_set(struct strmap *m, const char *key, const char *value)
 	strmap_put(m, key, value);
 }
 
-void strmap_remove(struct strmap *m, const char *key)
-{
-	for (size_t i = 0; i < m->n; i++)
-		if (strcmp(m->v[i].key, key) == 0) {
-			free(m->v[i].key);
-			free(m->v[i].value);
-			memmove(&m->v[i], &m->v[i + 1], (--m->n - i) * sizeof(*m->v));
-			return;
-		}
-}
-
 const char *strmap_get(const struct strmap *m, const char *key)
 {
 	for (size_t i = 0; i < m->n; i++)

@@ -45,7 +45,6 @@ void strmap_put(struct strmap *m, const char *key, const char *value);
 void strmap_set(struct strmap *m, const char *key, const char *value); /* replaces that of the key */
 bool strmap_equal(const struct strmap *a, const struct strmap *b); /* in whatever order */
 const char *strmap_get(const struct strmap *m, const char *key); /* borrowed, or NULL */
-void strmap_remove(struct strmap *m, const char *key); /* if it is there */
 void strmap_fini(struct strmap *m);
 
 /* A list of records: `struct REC_LIST(struct pool) pools;` has pools.v[i] and pools.n. */

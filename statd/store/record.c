@@ -147,7 +147,11 @@ REC_DESC(rec_claim_record, struct claim_record, "claim record", record_fields, c
 static void take_over(void *ctx, int dir, const char *entry)
 {
 	const struct identity *owner = ctx;
+	struct stat st;
 
+	/* fchownat() would write the inode even then */
+	if (fstatat(dir, entry, &st, AT_SYMLINK_NOFOLLOW) == 0 && st.st_uid == owner->uid)
+		return;
 	if (fchownat(dir, entry, owner->uid, (gid_t)-1, AT_SYMLINK_NOFOLLOW) < 0 && errno != EROFS)
 		LOG(WARN, FIELDS(F("err", strerror(errno))), "record %s still belongs to another user",
 			entry);

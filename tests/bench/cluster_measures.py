@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """statd with an API server: what it holds, how long a restart takes, what an idle connection costs. The
 server is a real one, beside it on the same processors, so that most of a restart is the server's."""
+import datetime
 import pathlib
 import shutil
 import subprocess
@@ -69,9 +70,10 @@ def prepare(netclaim, claims):
 
 def start(netclaim, devices):
     """Nanoseconds from the exec until what was prepared is restored, and statd with its manager."""
-    begin = time.monotonic_ns()
+    begin = time.time_ns()
     statd = netclaim.start_statd()
-    restored = time.monotonic_ns() - begin
+    ready = statd.wait_log(r"^(\S+) .*restored what was prepared")[1]  # the log has milliseconds, and a wait only steps of 20
+    restored = round(datetime.datetime.fromisoformat(ready).timestamp() * 1e9) - begin
     manager = nc.MockManager(netclaim, "sr-iov", devices)
     netclaim.wait_ready()
     return statd, manager, restored
