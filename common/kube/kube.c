@@ -481,7 +481,7 @@ const struct kube_counts *kube_counts(const struct kube *kube)
 
 /* libcurl loads GnuTLS for protocols that are not used here (LDAP, RTMP), and its constructor would fill 120 KiB of the heap.
  * This is GNUTLS_SKIP_GLOBAL_INIT of gnutls/gnutls.h. A libcurl that uses GnuTLS itself initialises it in curl_global_init(). */
-int _gnutls_global_init_skip(void);
+int _gnutls_global_init_skip(void); // NOLINT(misc-use-internal-linkage): GnuTLS calls it
 
 int _gnutls_global_init_skip(void)
 {

@@ -200,6 +200,7 @@ static const int64_t unset_record[40];
 
 static bool is_unset_record(const void *data, size_t size, size_t align)
 {
+	// NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): data is NULL only with size 0
 	return align == STRUCT_ALIGN && size > 0 && size <= sizeof(unset_record) && memcmp(data, unset_record, size) == 0;
 }
 

@@ -70,6 +70,7 @@ static size_t find_place(const struct known_routers *list, const struct known_ro
 	size_t n_of_pool = 0, spare = SIZE_MAX;
 
 	for (size_t i = 0; i < list->entries.n; i++) {
+		// NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a list with entries has an array
 		if (!str_equal(list->entries.v[i].pool, entry->pool))
 			continue;
 		n_of_pool++;
