@@ -431,7 +431,7 @@ def test_command_lines(host):
 
 
 CALL = """
-import os, sys
+import array, os, sys  # socket would import array later, when this user cannot read it
 import mprpc
 os.setgid(int(sys.argv[2])); os.setuid(int(sys.argv[2]))
 try:
