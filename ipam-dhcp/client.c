@@ -237,7 +237,12 @@ static enum client_news renew(struct client *c, uint64_t now_ms, struct request 
 		return expire(c);
 	}
 	if (!c->has_asked)
-		begin_exchange(c, now_ms);
+		c->since_ms = now_ms;
+	/* A lease counts from the first request with its ID, so after an outage the ID must be new. */
+	if (!c->has_asked || c->requests >= QUICK_REQUESTS) {
+		c->exchange = (uint32_t)random_u64();
+		c->renewed_ms = now_ms;
+	}
 	*ret = request_of(c, DHCP_REQUEST, now_ms);
 	ret->own = c->lease.address;
 	if (now_ms < rebind_ms)
@@ -401,7 +406,7 @@ static enum client_news take_lease(struct client *c, const struct lease *lease, 
 		return CLIENT_NO_NEWS;
 	}
 	if (c->state == CLIENT_BOUND)
-		c->leased_ms = c->since_ms;
+		c->leased_ms = c->renewed_ms;
 	c->lease = *lease;
 	c->wanted = lease->address;
 	c->server = lease->server;

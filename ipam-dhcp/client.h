@@ -42,6 +42,7 @@ struct client {
 
 	uint32_t exchange;
 	uint64_t since_ms; /* when the exchange began */
+	uint64_t renewed_ms; /* when the first request of a renewal with this ID was sent */
 	uint16_t seconds;  /* "secs" of the last DISCOVER, which a REQUEST for its offer repeats: RFC 2131, 3.1 */
 	uint64_t due_ms;   /* when to call client_wake() */
 	unsigned tries;

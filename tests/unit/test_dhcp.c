@@ -183,6 +183,24 @@ START_TEST(renewal)
 }
 END_TEST
 
+/* A lease that counted from the first request would end before the server's. */
+START_TEST(renewal_after_an_outage)
+{
+	struct client c = leased();
+	uint32_t first;
+
+	expect_sent(&c, DHCP_REQUEST, "10.0.0.1", 30 * MINUTE);
+	first = sent.exchange;
+	expect_sent(&c, DHCP_REQUEST, "10.0.0.1", c.due_ms);
+	ck_assert_uint_eq(sent.exchange, first); /* a slow server's answer still counts */
+	expect_sent(&c, DHCP_REQUEST, "10.0.0.1", 50 * MINUTE);
+	ck_assert_uint_ne(sent.exchange, first);
+	ck_assert_uint_eq(sent.seconds, 20 * 60);
+	ck_assert_int_eq(answer(&c, DHCP_ACK, "10.0.0.7", 50 * MINUTE), CLIENT_LEASED);
+	ck_assert_uint_eq(client_lease_end(&c), 110 * MINUTE);
+}
+END_TEST
+
 START_TEST(end_of_a_lease)
 {
 	struct client c = leased();
@@ -667,6 +685,7 @@ int main(void)
 	tcase_add_test(client, retransmission_while_a_pod_waits);
 	tcase_add_test(client, offer_that_is_not_confirmed);
 	tcase_add_test(client, renewal);
+	tcase_add_test(client, renewal_after_an_outage);
 	tcase_add_test(client, end_of_a_lease);
 	tcase_add_test(client, search_takes_another_address_and_declines_ever_more_slowly);
 	tcase_add_test(client, search_returns_from_a_substitute);
