@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* As with kubectl, only a byte order mark makes a file UTF-16, and a byte of Latin-1 in a comment does no harm. */
+/* The first two bytes show whether a file is UTF-16 (YAML 1.2, 5.2). As with kubectl, a byte of Latin-1 in a comment does no harm. */
 #include "common/base/text_file.h"
 
 #include <errno.h>
@@ -57,7 +57,7 @@ static bool from_utf16(const struct buf *text, struct buf *to)
 	cleanup_free uint16_t *units = xmemdup(text->data, text->len);
 	ucs4_t code;
 
-	if (units[0] != 0xfeff)
+	if (text->data[0] == '\xfe' || text->data[0] == '\0') /* big-endian */
 		swab(text->data, units, (ssize_t)(2 * n));
 	for (size_t at = 0; at < n; put_code(to, code))
 		at += (size_t)u16_mbtouc(&code, units + at, n - at);
@@ -97,7 +97,8 @@ int text_to_utf8(const char *name, struct buf *text, struct err *err)
 
 	if (text->len == 0)
 		return 0;
-	if (str_has_prefix(text->data, "\xfe\xff") || str_has_prefix(text->data, "\xff\xfe"))
+	if (str_has_prefix(text->data, "\xfe\xff") || str_has_prefix(text->data, "\xff\xfe") ||
+		(text->len >= 2 && memchr(text->data, '\0', 2)))
 		replaced = from_utf16(text, &converted);
 	else
 		replaced = from_utf8(text, &converted);

@@ -302,10 +302,13 @@ START_TEST(utf16_is_read)
 		"\xff\xfe" "a\0:\0 \0\xe9\0\x3d\xd8\0\xde",
 		"\xfe\xff\0a\0:\0 \0\xe9\xd8\x3d\xde\0",
 	};
-	struct doc *doc = parse(texts[_i], 14);
 
-	ck_assert_str_eq(json_string_value(json_object_get(doc_root(doc), "a")), "\xc3\xa9\xf0\x9f\x98\x80");
-	doc_free(doc);
+	for (size_t skipped = 0; skipped <= 2; skipped += 2) { /* the byte order mark */
+		struct doc *doc = parse(texts[_i] + skipped, 14 - skipped);
+
+		ck_assert_str_eq(json_string_value(json_object_get(doc_root(doc), "a")), "\xc3\xa9\xf0\x9f\x98\x80");
+		doc_free(doc);
+	}
 }
 END_TEST
 
