@@ -66,6 +66,11 @@ bool peer_is_draining(const struct peer *peer)
 	return strcmp(peer->state, "draining") == 0;
 }
 
+bool peer_has_published(const struct peer *peer)
+{
+	return str_equal(peer->state, "published");
+}
+
 bool peer_is_registered(const struct peer *peer)
 {
 	return strcmp(peer->state, "registered") == 0 || peer_is_draining(peer);

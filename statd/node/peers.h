@@ -71,6 +71,7 @@ void peer_set_state(
 	struct peers *peers, enum peer_role role, const char *state, const char *detail);
 /* The detail and the last failure as one text, the caller's; NULL: there is neither. */
 char *peer_describe(const struct peer *peer);
+bool peer_has_published(const struct peer *peer); /* a manager has reported its devices */
 bool peer_is_registered(const struct peer *peer);
 /* Whether a front is registered, but about to stop. */
 bool peer_is_draining(const struct peer *peer);

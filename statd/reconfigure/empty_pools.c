@@ -25,7 +25,7 @@ static bool have_managers_reported(const struct statd *s)
 {
 	for (int m = 0; manager_types[m]; m++)
 		if (config_section(&s->config, manager_types[m]) &&
-			!str_equal(s->peers.peer[m].state, "published"))
+			!peer_has_published(&s->peers.peer[m]))
 			return false;
 	return s->n_configuring == 0;
 }

@@ -69,7 +69,9 @@ const char *carrier_fault(const struct statd *s, const struct alloc_row *row)
 
 bool carrier_follow(struct statd *s, struct alloc_row *row)
 {
-	if (!finding_set(s, row, PROBLEM_NO_CARRIER, EVENT_NO_CARRIER, carrier_fault(s, row)))
+	if (!peer_has_published(&s->peers.peer[peer_role_of_manager(row->manager)]) ||
+		!finding_set(
+			s, row, PROBLEM_NO_CARRIER, EVENT_NO_CARRIER, carrier_fault(s, row)))
 		return false;
 	if (row->state.v == STATE_ATTACHED)
 		row->is_inspection_due = (struct rec_bool){true, true};
