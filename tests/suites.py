@@ -48,7 +48,9 @@ PYTEST = [sys.executable, "-m", "pytest"]
 ARM64_PYTHON = tools.cache() / "tools/bin/python-arm64"
 MAKE = ["make", "--no-print-directory", f"-j{PROCESSORS}", "WERROR=1"]
 
-BUILD_SECONDS = 1200
+BUILD_SECONDS = (
+    2400  # without a cache, and beside two suites, the build with sanitizers takes up to 25 minutes
+)
 # for one program, if it hangs outside its tests: each of those has a limit of its own
 UNIT_SECONDS = 1200
 PYTEST_SECONDS = 2400

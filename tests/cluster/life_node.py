@@ -25,7 +25,7 @@ CALL_SECONDS = 30
 class Pod:
     name: str
     network: str
-    node: "Machine"
+    node: Machine
     uid: str
     claim: dict
     sandbox: world.Pod | None = None  # while it runs

@@ -24,10 +24,12 @@ def names(*patterns):
 
 
 def load(name):
+    """As if the release had written them in this boot."""
     path = DIRECTORY / f"{name}.json"
-    if path.exists():
-        return json.loads(path.read_text())
-    return json.loads(gzip.decompress(path.with_suffix(".json.gz").read_bytes()))
+    packed = path.with_suffix(".json.gz")
+    text = (path.read_bytes() if path.exists() else gzip.decompress(packed.read_bytes())).decode()
+    boot = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
+    return json.loads(text.replace(json.loads(text).get("run/state/boot", boot), boot))
 
 
 def save(name, bundle):
@@ -46,12 +48,10 @@ def files_of(node):
 
 
 def put_back(node, files):
-    """As if the release had written them on this node, in this boot."""
-    boot = pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip()
-    old_boot = files.get("run/state/boot", boot)
+    """As if the release had written them on this node."""
     for name, text in files.items():
         path = node.directory / name
         path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text.replace(old_boot, boot).replace(NODE, str(node.directory)))
+        path.write_text(text.replace(NODE, str(node.directory)))
         if name.startswith("claims/"):
             os.chown(path, *map(int, STATD_USER.split(":")))

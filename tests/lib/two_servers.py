@@ -42,6 +42,7 @@ class Message:
     own: str  # "ciaddr"
     to: str
     to_mac: str
+    exchange: bytes = dataclasses.field(default=b"", compare=False)  # "xid"
     read_at: float = dataclasses.field(default=0, compare=False)
 
 
@@ -64,7 +65,8 @@ class DhcpTap(contextlib.AbstractContextManager):
             is_udp = kind == frames.IPV4 and frame[23] == socket.IPPROTO_UDP
             if direction != socket.PACKET_OUTGOING and is_udp and frame[36:38] == bytes([0, 67]):
                 own, to = (socket.inet_ntoa(frame[at : at + 4]) for at in (BOOTP + 12, 30))
-                return Message(type_of(frame), own, to, frame[:6].hex(":"), time.monotonic())
+                mac, exchange = frame[:6].hex(":"), frame[BOOTP + 4 : BOOTP + 8]
+                return Message(type_of(frame), own, to, mac, exchange, time.monotonic())
 
     def __exit__(self, *_):
         self.socket.close()

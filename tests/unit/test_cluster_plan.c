@@ -561,7 +561,7 @@ enum node_reach __wrap_node_reach_of(struct nl *host UNUSED,
 
 struct ip_prefix __wrap_node_pod_subnet(struct nl *host UNUSED, const struct ip_prefix *pod)
 {
-	ck_assert_str_eq(ip_address_text(pod).s, "10.244.1.5");
+	ck_assert(str_equal(ip_address_text(pod).s, "10.244.1.5"));
 	return ip_prefix_from("10.244.0.0/22");
 }
 // NOLINTEND(bugprone-reserved-identifier,cert-dcl37-c,cert-dcl51-cpp)

@@ -103,7 +103,8 @@ def test_pod_follows_a_new_reservation(node, server, world):
 
         acks = server.count("DHCPACK")
         wait_for(lambda: server.count("DHCPACK") > acks, 10, "a renewal")
-        assert list(server.given().values()) == [RESERVED]
+        # dnsmasq empties its file for a moment when it writes it
+        wait_for(lambda: list(server.given().values()) == [RESERVED], 5, server.given)
         use.pod.ip(f"address add {old}/32 dev net1")
         assert not source_seen(use.pod, world.peer, ROUTER[0], source=old, seconds=0.5)
     wait_for(lambda: not server.given(), 5, "the release")

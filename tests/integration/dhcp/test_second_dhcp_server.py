@@ -124,6 +124,7 @@ def test_lease_that_has_ended_is_replaced_by_one_exchange(node, rundir, monkeypa
         while tap.next().type != DISCOVER:
             pass
         messages = itertools.takewhile(lambda m: m.own == "0.0.0.0", iter(tap.next, None))
-        until_renewal = [message.type for message in messages]
-    assert [each for each in until_renewal if each != DISCOVER] == until_renewal[-1:] == [REQUEST]
+        rest = [*itertools.dropwhile(lambda m: m.type == DISCOVER, messages)]
+    # a busy server may get the request twice
+    assert rest and {(m.type, m.exchange) for m in rest} == {(REQUEST, rest[0].exchange)}
     assert addresses_of(use.pod) == use.addresses and lan.works()
