@@ -8,7 +8,8 @@
 #	promtool, docker-registry   from Debian's packages
 #	prometheus                  the same
 #	docker                      the same; the engine and its runtimes are beside it
-#	actionlint, helm3, krew     from conda-forge
+#	krew                        built from its Go module
+#	actionlint, helm3           from conda-forge
 #	python                      the same, for tests/python
 #	python-arm64                the same, with the libraries of the tests, for the arm64 VM
 #	go                          from Debian's backports, if the machine's Go is older
@@ -71,7 +72,11 @@ fetch() {
 	docker) # from Debian 13 on the client has a package of its own
 		# shellcheck disable=SC2046 # no word, or one
 		from_debian "$codename" usr/bin/docker docker.io containerd runc $([ "$codename" = bookworm ] || echo docker-cli) ;;
-	krew) from_conda krew krew ;;
+	krew)
+		provide go
+		GOBIN=$dir/bin CGO_ENABLED=0 go install "sigs.k8s.io/krew/cmd/krew@v$version"
+		ln -s bin/krew "$dir/program"
+		;;
 	go) from_debian trixie-backports "usr/lib/go-$version/bin/go" "golang-$version-go" "golang-$version-src" ;;
 	actionlint) from_conda actionlint actionlint ;;
 	helm3) from_conda helm kubernetes-helm ;;
