@@ -21,7 +21,7 @@ build=(make binutils pkg-config nanopb protobuf-compiler python3 python3-protobu
 [ "$("$(dirname "$0")/compiler.sh")" = gcc ] || build+=(clang-22)
 cross=(clang-22 lld-22 llvm-22)
 python=(python3-venv ca-certificates) # with which tests/python gets its own
-deb=(debhelper)
+deb=(debhelper gcc) # dpkg asks gcc for the architecture
 demo=(iproute2 iputils-ping util-linux "${python[@]}")
 cluster=(procps iproute2 iptables nftables util-linux busybox-static openssl git "${python[@]}")
 vm=(busybox-static kmod xz-utils cpio)
