@@ -23,7 +23,7 @@ cross=(clang-22 lld-22 llvm-22)
 python=(python3-venv ca-certificates) # with which tests/python gets its own
 deb=(debhelper gcc) # dpkg asks gcc for the architecture
 demo=(iproute2 iputils-ping util-linux "${python[@]}")
-cluster=(procps iproute2 iptables nftables util-linux busybox-static openssl git "${python[@]}")
+cluster=(gcc procps iproute2 iptables nftables util-linux busybox-static openssl git "${python[@]}")
 vm=(busybox-static kmod xz-utils cpio)
 site=(furo python3-myst-parser)
 # gcc builds the last release, and small helpers
