@@ -15,7 +15,7 @@ here=$(dirname "$(realpath "$0")")
 
 modules=(9p 9pnet_virtio overlay virtio_net virtio_blk ext4 dummy veth bridge vrf 8021q macvlan ipvlan ifb igb igbvf
 	sch_tbf sch_ingress cls_bpf act_skbedit vfio-pci vfio_iommu_type1 aer_inject nf_tables nft_ct nft_limit
-	nft_socket nft_fib_inet)
+	nft_socket nft_fib_inet nft_meta_bridge)
 
 dir=$cache/vm suite=trixie-backports must_simulate='' flavour=amd64 root=
 of_older=(virtio_pci virtio_console crc32c_generic) # which newer kernels have without a module
