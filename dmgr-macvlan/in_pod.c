@@ -390,7 +390,7 @@ static struct rec_int mtu_to_follow(struct macvlan *m, const struct manager_devi
 /* Whether this attach restores the link's IPv6 settings: by a full setup, or by an update after which statd sets the sysctls. */
 static bool restores_ipv6(const struct device_attach *a, const struct link_info *link)
 {
-	if (attach_mode(a) == ATTACH_ENTER && !link->up)
+	if (attach_enters(a) && !link->up)
 		return true;
 	return a->change && strlist_has(&a->change->paths, CHANGE_IPV6_RESET) &&
 	       !config_field_with_ipv6(a->allocation->config);
@@ -432,7 +432,7 @@ static bool restores_ipv6(const struct device_attach *a, const struct link_info 
 	ends.max_mtu = parent.numbers[LINK_MTU];
 	child_set_parent(m, child, is_port ? parent.ifindex : (int)link->far_lower);
 	/* Set the MTU again: the process that saw the parent's dip may have been killed during this repair. */
-	if (a->change && attach_mode(a) == ATTACH_ENTER && !link->up &&
+	if (a->change && attach_enters(a) && !link->up &&
 		link->numbers[LINK_MTU] < IPV6_MTU_MIN &&
 		config_field_with_ipv6(d->alloc->config))
 		strlist_add_once(&a->change->paths, "interface.mtu");
@@ -505,10 +505,10 @@ int macvlan_attach(void *ctx, struct manager_device *d, const struct device_atta
 
 	if (!s->ifindex.set || !child)
 		return err_set(err, ERR_NOT_FOUND, "it is not prepared");
-	if (child->was_down && attach_mode(a) == ATTACH_UPDATE)
+	if (child->was_down && a->stage.v == ATTACH_UPDATE)
 		return err_set(err, ERR_NOT_FOUND, "its link has been down with its parent");
 	found = find_in_pod(d, a, ends, &link, err);
-	if (found < 0 && (err->kind != ERR_NOT_FOUND || attach_mode(a) != ATTACH_ENTER ||
+	if (found < 0 && (err->kind != ERR_NOT_FOUND || !attach_enters(a) ||
 				 create(ctx, d, a->if_name, ends, &link, err) < 0))
 		return -1;
 	if (mark(ends->pod, d, &link, err) == 0 &&

@@ -152,6 +152,10 @@ void lost_children_see(struct macvlan *m, const struct link_report *report)
 			(c->port_ifindex == report->ifindex || (is_own && c->vlan)) &&
 			!child_guard_port(m, c))
 			child_suspect(m, c);
+		if (is_own && c->port_ifindex && report->has_new_path) {
+			c->has_new_path = true;
+			child_suspect(m, c);
+		}
 		if (is_own && report->mtu > 0)
 			see_mtu(c, report->mtu);
 		if (is_own && (report->is_gone ||
@@ -365,6 +369,8 @@ static void verify_ipv6(struct macvlan *m, struct manager_device *d, struct chil
 	if (rc < 0 || !d->alloc->link)
 		return MIN(rc, 0);
 	if (rc == 0) {
+		ret->has_new_path = (struct rec_bool){c->has_new_path, c->has_new_path};
+		c->has_new_path = false;
 		follow_name(m, c);
 		verify_ipv6(m, d, c, ret);
 		return 0;

@@ -76,6 +76,7 @@ struct child {
 	bool lost_ipv6; /* the parent's MTU was too small for IPv6, so the kernel removed it from the child */
 	bool was_compared; /* false while this process may have missed a change of the parent's MTU */
 	bool waits_for_parent; /* to exist and be up */
+	bool has_new_path;     /* its bridge has, and statd does not know yet */
 	bool was_down;         /* with its parent, so it must be set up again */
 	char parent_mac
 		[VF_MAC_SIZE]; /* at its attach, if it has none of its own; "": unknown */

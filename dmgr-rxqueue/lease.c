@@ -29,8 +29,8 @@
 /* --- what has leased the queue ------------------------------------------------------------ */
 
 /* *ret: ifindex 0 if nothing has. */
-[[nodiscard]] static int find_lease(struct rxqueue *r, const struct rxqueue_state *s, int ifindex,
-	struct queue_lease *ret, struct err *err)
+[[nodiscard]] static int find_lease(struct rxqueue *r, const struct rxqueue_state *s,
+	int ifindex, struct queue_lease *ret, struct err *err)
 {
 	cleanup_queue_list struct queue_list queues = {};
 
@@ -46,27 +46,30 @@ int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, 
 	cleanup_link_info struct link_info link = {};
 	struct queue_lease lease;
 
-	if (share_find_link(r, d, &link, err) < 0 || find_lease(r, s, link.ifindex, &lease, err) < 0)
+	if (share_find_link(r, d, &link, err) < 0 ||
+		find_lease(r, s, link.ifindex, &lease, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
 	if (lease.ifindex)
-		return err_set(err, ERR_BUSY, "RX queue lease is still active: %s/%lld", link.name,
-			(long long)s->queue.v);
+		return err_set(err, ERR_BUSY, "RX queue lease is still active: %s/%lld",
+			link.name, (long long)s->queue.v);
 	return 0;
 }
 
 /* Deletes the interface of a claim with rxQueue.netkit. If the adapter is gone, the device is looked up by name. */
-[[nodiscard]] static int delete_netkit(struct rxqueue *r, const struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct err *err)
+[[nodiscard]] static int delete_netkit(struct rxqueue *r, const struct manager_device *d,
+	const char *if_name, const struct link_ends *ends, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
-	struct netkit_place at = {.host = ends->host, .netns_fd = ends->pod_netns_fd, .name = if_name};
+	struct netkit_place at = {
+		.host = ends->host, .netns_fd = ends->pod_netns_fd, .name = if_name};
 	cleanup_link_info struct link_info adapter = {};
 	cleanup_queue_list struct queue_list queues = {};
 	int rc;
 
 	if (nl_netns_number(ends->host, ends->pod_netns_fd, &at.netns_id, err) < 0)
 		return -1;
-	if ((share_find_link(r, d, &adapter, err) < 0 || queues_list(&r->queues, adapter.ifindex, &queues, err) < 0) &&
+	if ((share_find_link(r, d, &adapter, err) < 0 ||
+		    queues_list(&r->queues, adapter.ifindex, &queues, err) < 0) &&
 		err->kind != ERR_NOT_FOUND)
 		return -1;
 	if (queues.leases && s->queue.v < queues.n)
@@ -82,7 +85,7 @@ int rxqueue_check_not_leased(struct rxqueue *r, const struct manager_device *d, 
 /* What leases, and from where. */
 struct leasing {
 	struct nl pod;
-	int pod_id, host_id; /* namespaces, each as the other numbers it */
+	int pod_id, host_id;        /* namespaces, each as the other numbers it */
 	struct link_info interface; /* in the pod; ifindex 0: it has no such interface */
 	struct link_info adapter;
 	struct queue_lease lease;
@@ -92,7 +95,8 @@ struct leasing {
 };
 
 /* The socket in the pod is for generic netlink, so the host's looks into the pod. */
-static void find_pod_interface(const struct link_ends *ends, const char *name, struct leasing *l)
+static void find_pod_interface(
+	const struct link_ends *ends, const char *name, struct leasing *l)
 {
 	struct err missing;
 
@@ -112,16 +116,18 @@ static void describe_pod_interface(
 }
 
 /* Fails while the adapter is down: the kernel then lists no leases, so a repeated attach would not find its own. */
-[[nodiscard]] static int ensure_netkit(const struct rxqueue_state *s, const struct link_ends *ends, const char *name,
-	struct leasing *l, struct err *err)
+[[nodiscard]] static int ensure_netkit(const struct rxqueue_state *s,
+	const struct link_ends *ends, const char *name, struct leasing *l, struct err *err)
 {
-	const struct netkit_place at = {ends->host, ends->pod_netns_fd, l->pod_id, name, l->lease};
+	const struct netkit_place at = {
+		ends->host, ends->pod_netns_fd, l->pod_id, name, l->lease};
 	int rc;
 
 	if (!l->adapter.up)
 		return err_set(err, ERR_UNAVAILABLE, "its adapter %s is down", l->adapter.name);
 	if (l->is_in_place && !l->lease.ifindex)
-		return err_set(err, ERR_UNAVAILABLE, "the interface was deleted during the attach");
+		return err_set(
+			err, ERR_UNAVAILABLE, "the interface was deleted during the attach");
 	rc = netkit_ensure(&at, (unsigned)s->n_queues.v, &l->interface, err);
 	l->has_made_netkit = rc > 0;
 	return rc;
@@ -134,8 +140,8 @@ static bool cannot_lease(const struct err *err)
 }
 
 /* 1: the pod's interface has the queue already. 2: it cannot have one; err says why. */
-[[nodiscard]] static int lease(struct rxqueue *r, const struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct leasing *l, struct err *err)
+[[nodiscard]] static int lease(struct rxqueue *r, const struct manager_device *d,
+	const char *if_name, const struct link_ends *ends, struct leasing *l, struct err *err)
 {
 	const struct reservation *own = reservation_of_share(r, d);
 	const struct rxqueue_state *s = d->state;
@@ -147,7 +153,8 @@ static bool cannot_lease(const struct err *err)
 	if (find_lease(r, s, l->adapter.ifindex, &l->lease, err) < 0)
 		return -1;
 	l->has_ended = own && own->is_leased && !l->lease.ifindex;
-	if (config_queue(d->alloc->config)->netkit.v && ensure_netkit(s, ends, if_name, l, err) < 0)
+	if (config_queue(d->alloc->config)->netkit.v &&
+		ensure_netkit(s, ends, if_name, l, err) < 0)
 		return -1;
 	if (!l->interface.ifindex) {
 		(void)err_set(err, ERR_INVALID, "the pod has no interface %s", if_name);
@@ -161,25 +168,27 @@ static bool cannot_lease(const struct err *err)
 		nl_netns_id(ends->host, ends->host_netns_fd, l->pod_id, &l->host_id, err) < 0)
 		return -1;
 	l->lease = (struct queue_lease){.ifindex = l->interface.ifindex};
-	if (queues_lease(&r->queues, &l->pod, l->host_id, l->adapter.ifindex, (unsigned)s->queue.v, &l->lease,
-		    err) == 0)
+	if (queues_lease(&r->queues, &l->pod, l->host_id, l->adapter.ifindex,
+		    (unsigned)s->queue.v, &l->lease, err) == 0)
 		return 0;
 	return cannot_lease(err) ? 2 : -1;
 }
 
 /* As lease(), but 2 only if the claim allows that, and the pod has not had a lease. With 0 and 1 err may have a note. */
-[[nodiscard]] static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d, const char *if_name,
-	const struct link_ends *ends, struct leasing *l, struct err *err)
+[[nodiscard]] static int lease_as_claimed(struct rxqueue *r, const struct manager_device *d,
+	const char *if_name, const struct link_ends *ends, struct leasing *l, struct err *err)
 {
 	const struct device_config *config = d->alloc->config;
-	const bool needs_lease = config_queue(config)->require_zero_copy.v || config_queue(config)->netkit.v ||
+	const bool needs_lease = config_queue(config)->require_zero_copy.v ||
+				 config_queue(config)->netkit.v ||
 				 (config && config->require_lease.v);
 	const struct rxqueue_state *s = d->state;
 	const int rc = lease(r, d, if_name, ends, l, err);
 	struct err missing;
 
 	if (rc < 0 || rc == 2)
-		(void)err_wrap(err, "leasing RX queue %s/%lld to %s", s->if_name, (long long)s->queue.v, if_name);
+		(void)err_wrap(err, "leasing RX queue %s/%lld to %s", s->if_name,
+			(long long)s->queue.v, if_name);
 	else
 		*err = (struct err)ERR_INIT;
 	if (rc >= 0 && zero_copy_is_wanted(r, d, &l->adapter) &&
@@ -190,8 +199,9 @@ static bool cannot_lease(const struct err *err)
 	return rc == 2 && (l->has_ended || needs_lease) ? -1 : rc;
 }
 
-[[nodiscard]] static int attach(struct rxqueue *r, const struct manager_device *d, const struct device_attach *a,
-	const struct link_ends *ends, struct leasing *l, struct device_attach_result *ret, struct err *err)
+[[nodiscard]] static int attach(struct rxqueue *r, const struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, struct leasing *l,
+	struct device_attach_result *ret, struct err *err)
 {
 	const struct rxqueue_state *s = d->state;
 	struct reservation unknown = {}, *own = reservation_of_share(r, d);
@@ -208,7 +218,8 @@ static bool cannot_lease(const struct err *err)
 		zero_copy_check(r, &l->adapter, NULL, err) < 0)
 		return err_wrap(err, "rxQueue.requireZeroCopy");
 	if (nl_netns_number(ends->host, ends->pod_netns_fd, &l->pod_id, err) < 0)
-		return err_wrap(err, "leasing RX queue %s/%lld to %s", s->if_name, (long long)s->queue.v, a->if_name);
+		return err_wrap(err, "leasing RX queue %s/%lld to %s", s->if_name,
+			(long long)s->queue.v, a->if_name);
 	if (!config_queue(d->alloc->config)->netkit.v)
 		find_pod_interface(ends, a->if_name, l);
 	if (steering_add(d, l->adapter.name, &own->flows, err) < 0)
@@ -242,7 +253,7 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 	const struct link_ends *ends, struct device_attach_result *ret, struct err *err)
 {
 	struct rxqueue_state *s = d->state;
-	struct leasing l = {.is_in_place = attach_mode(a) != ATTACH_ENTER};
+	struct leasing l = {.is_in_place = !attach_enters(a)};
 	const int rc = attach(ctx, d, a, ends, &l, ret, err);
 
 	if (rc >= 0) {
@@ -275,7 +286,8 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 
 /* --- the end of the sandbox --------------------------------------------------------------- */
 
-[[nodiscard]] static int leave_sandbox(struct rxqueue *r, const struct manager_device *d, struct err *err)
+[[nodiscard]] static int leave_sandbox(
+	struct rxqueue *r, const struct manager_device *d, struct err *err)
 {
 	struct reservation *own = reservation_of_share(r, d);
 
@@ -287,7 +299,8 @@ int rxqueue_attach(void *ctx, struct manager_device *d, const struct device_atta
 int rxqueue_detach(void *ctx, struct manager_device *d, const struct device_attach *a,
 	const struct link_ends *ends, struct err *err)
 {
-	if (config_queue(d->alloc->config)->netkit.v && delete_netkit(ctx, d, a->if_name, ends, err) < 0)
+	if (config_queue(d->alloc->config)->netkit.v &&
+		delete_netkit(ctx, d, a->if_name, ends, err) < 0)
 		return -1;
 	return leave_sandbox(ctx, d, err);
 }
@@ -295,5 +308,6 @@ int rxqueue_detach(void *ctx, struct manager_device *d, const struct device_atta
 /* Whether the sandbox has ended the manager cannot tell: a queue may be used without a lease. */
 int rxqueue_reclaim(void *ctx, struct manager_device *d, struct err *err)
 {
-	return rxqueue_check_not_leased(ctx, d, err) < 0 || leave_sandbox(ctx, d, err) < 0 ? -1 : 1;
+	return rxqueue_check_not_leased(ctx, d, err) < 0 || leave_sandbox(ctx, d, err) < 0 ? -1
+											   : 1;
 }

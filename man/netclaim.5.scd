@@ -1636,7 +1636,15 @@ netclaim sets sysctls of the interface for this. A value in _interfaceSysctlIPv4
 
 netclaim inspects the interface two seconds after the attach, when a lost carrier returns, after a change of its gateway or routes, and
 for the watch. The inspection delays no pod. After the attach or a lost carrier, if it finds no problem, the interface
-announces its IPv4 address once more. It can find these problems:
+announces its IPv4 address once more.
+
+The path to the LAN may begin to work only later. The interface then announces its addresses of both families:
+
+- when its carrier comes or returns;
+- when its router first answers, as behind a switch port with STP. A new interface asks a silent router again for a minute, then at each of eight turns of the watch, and later at every fourth. Without a router, netclaim cannot notice this;
+- when a bond below the node's bridge changes its active member, unless the bond has _resend\_igmp_ 0.
+
+An inspection can find these problems:
 
 _address-conflict_
 	Another host has the pod's address. The pod keeps the address, and gets the Event _AddressConflict_. While that lasts, netclaim's checks send
@@ -1660,16 +1668,18 @@ _no-carrier_
 The inspection asks the router of each IP family and the gateways of the interface's routes, four hosts in all. It uses ARP or neighbor
 discovery, so a router need not answer pings. A host is alive if the pod's kernel has heard from it in the last 5 seconds, or if it
 answers a unicast request. A broadcast only finds its MAC address, because a switch with ARP suppression answers broadcasts for a dead host.
-The first inspection of a new interface accepts that answer. A host that had answered is reported after four inspections in a row, which take
-about 15 seconds. No router is judged if it is the pod itself, or has a permanent neighbor entry. A router that is the pod's node counts as
+The first inspection of a new interface accepts that answer. A host that had answered is reported after four inspections in a row and
+at least ten seconds; that usually takes about 15 seconds. *statctl diagnose* does not change that verdict. No router is judged if it is the pod itself, or has a permanent neighbor entry. A router that is the pod's node counts as
 the gateway of a route. Silence is no problem if the
 interface is a port of a bridge or bond that the pod has created, or has an XDP program or a tc filter other than BPF, because these
 may take the answers.
 
 *statctl status* and the claim's conditions show the problem, see *Status*. The inspection is then repeated at growing
-intervals of up to a minute. When the problem is over, the pod gets the Event _NetworkRecovered_.
+intervals of up to a minute. When the router answers again, or no host answers a probe, the pod gets the Event _NetworkRecovered_.
+While the interface cannot ask, as without a carrier, the problem stays. It goes without an Event if the pod takes the interface over,
+or if the router or the check is removed from the network.
 
-The watch looks at each interface once in *--watch-interval* of *netclaim-statd*(8), by default 90 seconds. It spreads the pods over that time, in groups of up to eight.
+The watch looks at each interface once in *--watch-interval* of *netclaim-statd*(8), by default 90 seconds. It spreads the pods over that time, in 16 groups.
 A look reads the interface, its addresses, its neighbor entries for the routers, and netclaim's nftables tables. It then sends one probe for each
 address that netclaim has assigned. On a node with more than 25 pods, the parent of a macvlan sends some of its ARP probes, because the kernel would copy each to all
 its other macvlans. With 100 pods, one probe in four therefore reaches the other pods of that node, and each reaches all other hosts.
@@ -1728,8 +1738,6 @@ ended are not restored. Nothing is restored or reported if the pod shows one of 
 - A packet socket receives all its frames, as that of gVisor, VPP or *tcpdump*(8) does.
 - Another interface has the address or the same MAC address, is on top of the interface, or is a child of the same parent.
 - The pod has a host route to the address.
-
-statd checks such a pod less and less often, until it does so only at every 33rd look.
 
 The addresses, the tables and the port of a device are each restored three times in a row, and then once in 20 intervals: 30 minutes by default, and
 also without the watch. A restart of statd resets that count. While something stays missing, the device has the problem _altered_. It also has that
@@ -2068,7 +2076,7 @@ because Linux accepts such packets. A SLAAC address that the device gets after t
 device itself.
 
 The filter consists of nftables tables in the pod, named _netclaim-INTERFACE_; *nft list ruleset* in the pod's namespace
-shows them. They are set before the interface comes up. If they cannot be set, the pod does not start. The node needs the
+shows them. The chain _digest-..._ identifies a table's rules, and sees no packet. The tables are set before the interface comes up. If they cannot be set, the pod does not start. The node needs the
 modules _nf\_tables_ and _nft\_ct_, which the kernel loads by itself. A filter turns on connection tracking in the pod.
 The connections of eth0 are then tracked too, but not filtered, and the node's _nf\_conntrack\_max_ limits their number.
 

@@ -20,18 +20,16 @@
 #include "common/netdev/netlink/netns.h"
 #include "common/record/check.h"
 #include "netnsd/inspect/ask.h"
-#include "netnsd/inspect/link_count.h"
 #include "netnsd/kernel/inside.h"
-#include "netnsd/inspect/look.h"
-#include "netnsd/tables/nft.h"
+#include "netnsd/inspect/pod_read.h"
 #include "netnsd/inspect/pod_inspect.h"
 #include "netnsd/kernel/sysctls.h"
 #include "netnsd/tables/tables.h"
 
-/* Children that run at the same time. An inspection may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the
+/* Children that run at the same time. A diagnosis may need twice RULESET_MAX_BYTES. statd asks for one at a time, and the
  * second is for a statd that has just restarted. */
-#define MAX_CHILDREN    64
-#define MAX_INSPECTIONS 2
+#define MAX_CHILDREN  64
+#define MAX_DIAGNOSES 2
 
 /* --- serving ------------------------------------------------------------------------------ */
 
@@ -64,7 +62,8 @@ static void on_socket(void *ctx, struct rpc_call *call, const void *request, int
 	}
 }
 
-static void on_create(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
+static void on_create(
+	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
 	const struct netnsd *n = ctx;
 	const struct empty nothing = {};
@@ -88,16 +87,6 @@ static bool accepts(const struct netnsd *n, struct rpc_call *call, int netns_fd)
 	return false;
 }
 
-static void on_sysctl(void *ctx, struct rpc_call *call, const void *request, int *fds)
-{
-	const struct netns_sysctl *r = request;
-	const struct netnsd *n = ctx;
-	const struct sysctl_job job = {n->sysctl_dir_fd, r};
-
-	if (accepts(n, call, fds[0]))
-		inquiry_run(call, &(struct inquiry_order){fds[0], sysctls_write, &job, .fds = {n->sysctl_dir_fd}});
-}
-
 static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
 	const struct netns_rdma *r = request;
@@ -105,67 +94,83 @@ static void on_rdma(void *ctx, struct rpc_call *call, const void *request, int *
 	const struct rdma_return job = {n->own_netns, (uint32_t)r->index.v};
 
 	if (accepts(n, call, fds[0]))
-		inquiry_run(call, &(struct inquiry_order){fds[0], inside_return_rdma, &job, .fds = {n->own_netns}});
+		inquiry_run(call, &(struct inquiry_order){fds[0], inside_return_rdma, &job,
+					  .fds = {n->own_netns}});
 }
 
-[[nodiscard]] static int read_table(uint16_t family, const char *link, struct drops *to, struct err *err)
-{
-	struct nft nft;
+struct applying {
+	const struct netns_apply *request;
+	int sysctl_dir_fd;
+};
 
-	if (!link)
-		return 0;
-	if (nft_open(&nft, family, link, err) < 0)
-		return -1;
-	for (int cause = 0; cause < DROP_MAX; cause++)
-		if (nft.drops.v[cause].set)
-			to->v[cause] = nft.drops.v[cause];
+static struct part_applied outcome_of(int rc, const struct err *err)
+{
+	if (rc < 0)
+		return (struct part_applied){
+			xstrdup(err_kind_info(err->kind)->name), xstrdup(err->message), {}};
+	return (struct part_applied){.is_missing = {rc > 0, rc > 0}};
+}
+
+[[nodiscard]] static int apply(const void *ctx, void *result, struct err *err)
+{
+	const struct applying *job = ctx;
+	const struct netns_apply *r = job->request;
+	struct netns_applied *to = result;
+
+	if (r->sysctls &&
+		sysctls_write(&(struct sysctl_job){job->sysctl_dir_fd, r->sysctls}, err) < 0)
+		to->sysctls = xmemdup(
+			(struct part_applied[]){outcome_of(-1, err)}, sizeof(*to->sysctls));
+	LIST_FOR_EACH (const struct pod_table, table, &r->tables)
+		LIST_ADD(&to->tables, outcome_of(pod_table_set(table, err), err));
 	return 0;
 }
 
-[[nodiscard]] static int read_drops(const void *request, void *ret, struct err *err)
+static void on_apply(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const struct netns_drops *r = request;
+	const struct netnsd *n = ctx;
+	const struct applying job = {request, n->sysctl_dir_fd};
 
-	if (read_table(NFPROTO_INET, r->filter, ret, err) < 0 ||
-		read_table(NFPROTO_BRIDGE, r->filter ? r->filter : r->guard, ret, err) < 0)
-		return -1;
-	return read_table(NFPROTO_NETDEV, r->guard, ret, err);
+	if (accepts(n, call, fds[0]))
+		inquiry_run(call, &(struct inquiry_order){
+					  fds[0], apply, &job, .fds = {n->sysctl_dir_fd}});
 }
 
-[[nodiscard]] static int set_tables_of_pod(const void *request, void *ret, struct err *err)
+static void start_diagnosis(struct netnsd *n, struct rpc_call *call, const struct netns_read *r,
+	int netns_fd, int *socket_fd)
 {
-	const int rc = answer_table_set(request, ret, err);
-	struct err later;
+	const char *peer = r->inspect->peer;
+	cleanup_close int legacy_fd =
+		peer ? inside_open_file(netns_fd, n->own_netns, n->proc_net_fd,
+			       is_ipv6(peer) ? "ip6_tables_names" : "ip_tables_names")
+		     : -1;
 
-	return fence_table_set(request, ret, rc < 0 ? &later : err) < 0 ? -1 : rc;
+	inquiry_start(&n->diagnoses, call,
+		&(struct inquiry_order){netns_fd, pod_inspect,
+			&(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd},
+			.fds = {n->sysctl_dir_fd, legacy_fd}, .result_fd = socket_fd});
 }
 
-static void on_table(void *ctx, struct rpc_call *call, const void *request, int *fds)
+static void on_read(void *ctx, struct rpc_call *call, const void *request, int *fds)
 {
-	const enum api_method method = rpc_call_method(call);
-	inquiry_job *job = method == API_NETNS_FILTER  ? filter_table_set
-			  : method == API_NETNS_GUARD ? guard_table_set
-			  : method == API_NETNS_ANSWERS ? set_tables_of_pod
-			  : method == API_NETNS_VERIFY ? tables_verify
-						      : read_drops;
-
-	if (accepts(ctx, call, fds[0]))
-		inquiry_run(call, &(struct inquiry_order){.netns_fd = fds[0], .job = job, .ctx = request});
-}
-
-static void on_inspect(void *ctx, struct rpc_call *call, const void *request, int *fds)
-{
-	const struct netns_inspect *r = request;
+	const struct netns_read *r = request;
 	struct netnsd *n = ctx;
-	cleanup_close int legacy_fd = -1;
+	cleanup_close int fd = -1;
+	struct err err;
 
 	if (!accepts(n, call, fds[0]))
 		return;
-	if (r->peer)
-		legacy_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, is_ipv6(r->peer) ? "ip6_tables_names" : "ip_tables_names");
-	inquiry_start(&n->inquiries, call, MAX_INSPECTIONS,
-		&(struct inquiry_order){fds[0], pod_inspect, &(struct pod_inspection){r, n->sysctl_dir_fd, legacy_fd},
-			.fds = {n->sysctl_dir_fd, legacy_fd}});
+	fd = inside_open_socket(fds[0], n->own_netns, &(struct netns_socket){}, &err);
+	if (fd < 0)
+		rpc_reply_err(call, &err);
+	else if (r->inspect)
+		start_diagnosis(n, call, r, fds[0], &fd);
+	else if (r->tables.n == 0 && !r->counts_links.v)
+		rpc_reply(call, &(struct netns_findings){}, &fd);
+	else
+		inquiry_start(&n->readings, call,
+			&(struct inquiry_order){fds[0], pod_read, r,
+				.is_unprivileged = r->counts_links.v, .result_fd = &fd});
 }
 
 static void on_ask(void *ctx, struct rpc_call *call, const void *request, int *fds)
@@ -177,49 +182,26 @@ static void on_ask(void *ctx, struct rpc_call *call, const void *request, int *f
 	if (!accepts(n, call, fds[0]))
 		return;
 	if (r->spares_stack.v)
-		packet_list_fd = inside_open_file(fds[0], n->own_netns, n->proc_net_fd, "packet");
-	ask_start(&n->inquiries, call, MAX_CHILDREN, fds[0], r, packet_list_fd);
+		packet_list_fd =
+			inside_open_file(fds[0], n->own_netns, n->proc_net_fd, "packet");
+	ask_start(&n->questions, call, fds[0], r, packet_list_fd);
 }
 
 static void on_ask_node(void *ctx, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	struct netnsd *n = ctx;
 
-	ask_start(&n->inquiries, call, MAX_CHILDREN, n->own_netns, request, -1);
-}
-
-static void on_look(void *ctx, struct rpc_call *call, const void *request, int *fds)
-{
-	struct netnsd *n = ctx;
-
-	if (accepts(n, call, fds[0]))
-		inquiry_start(&n->inquiries, call, MAX_CHILDREN, &(struct inquiry_order){.netns_fd = fds[0], .job = look, .ctx = request});
-}
-
-static void on_count(void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds)
-{
-	struct netnsd *n = ctx;
-
-	if (accepts(n, call, fds[0]))
-		inquiry_start(&n->inquiries, call, MAX_CHILDREN,
-			&(struct inquiry_order){.netns_fd = fds[0], .job = link_count, .is_unprivileged = true});
+	ask_start(&n->questions, call, n->own_netns, request, -1);
 }
 
 static const struct rpc_service services[] = {
 	{API_NETNS_SOCKET, on_socket},
 	{API_NETNS_CREATE, on_create},
-	{API_NETNS_SYSCTL, on_sysctl},
 	{API_NETNS_RDMA, on_rdma},
-	{API_NETNS_FILTER, on_table},
-	{API_NETNS_GUARD, on_table},
-	{API_NETNS_ANSWERS, on_table},
-	{API_NETNS_DROPS, on_table},
-	{API_NETNS_VERIFY, on_table},
-	{API_NETNS_INSPECT, on_inspect},
+	{API_NETNS_APPLY, on_apply},
+	{API_NETNS_READ, on_read},
 	{API_NETNS_ASK, on_ask},
 	{API_NETNS_ASK_NODE, on_ask_node},
-	{API_NETNS_LOOK, on_look},
-	{API_NETNS_COUNT, on_count},
 };
 
 static const struct rpc_service dhcp_services[] = {
@@ -265,8 +247,12 @@ static const struct statd_client_role dhcp_role = {
 
 int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct err *err)
 {
-	*n = (struct netnsd){.own_netns = -1, .sysctl_dir_fd = -1, .proc_net_fd = -1, .inquiries.loop = &n->loop, .dhcp = options->dhcp};
-	if (statd_client_open(&n->statd, n->dhcp ? &dhcp_role : &role, &options->statd, err) < 0)
+	*n = (struct netnsd){
+		.own_netns = -1, .sysctl_dir_fd = -1, .proc_net_fd = -1, .dhcp = options->dhcp};
+	n->questions = n->readings = (struct inquiries){&n->loop, .max_running = MAX_CHILDREN};
+	n->diagnoses = (struct inquiries){&n->loop, .max_running = MAX_DIAGNOSES};
+	if (statd_client_open(&n->statd, n->dhcp ? &dhcp_role : &role, &options->statd, err) <
+		0)
 		return -1;
 	n->own_netns = netns_open_own(err);
 	if (n->own_netns < 0)

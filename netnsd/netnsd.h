@@ -25,11 +25,12 @@ struct netnsd {
 	int own_netns;
 	int sysctl_dir_fd; /* -1 with --dhcp */
 	int proc_net_fd;   /* /proc/self/net; likewise */
-	struct inquiries inquiries;
+	struct inquiries questions, readings, diagnoses;
 	bool dhcp;
 };
 
 /* Opens what needs privileges or paths, until the process exits. */
-[[nodiscard]] int netnsd_open(struct netnsd *n, const struct netnsd_options *options, struct err *err);
+[[nodiscard]] int netnsd_open(
+	struct netnsd *n, const struct netnsd_options *options, struct err *err);
 /* Serves until it is stopped. Returns the exit status. */
 int netnsd_run(struct netnsd *n);

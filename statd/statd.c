@@ -17,14 +17,14 @@
 #include "common/wire/process.h"
 #include "statd/goals/audit.h"
 #include "statd/offer/examples.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
 #include "statd/allocations/restore.h"
 #include "statd/goals/run.h"
 #include "statd/goals/runner.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/upkeep/settle.h"
 #include "statd/probes/probes.h"
-#include "statd/upkeep/watch.h"
+#include "statd/observer/observer.h"
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"
@@ -44,7 +44,8 @@
 static bool changes_pool_addresses(const struct table_commit *commit)
 {
 	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
-		const struct alloc_row *row = change->new_rec ? change->new_rec : change->old_rec;
+		const struct alloc_row *row =
+			change->new_rec ? change->new_rec : change->old_rec;
 
 		if (config_interface(row->config)->address_pool)
 			return true;
@@ -57,7 +58,8 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 	struct statd *s = ctx;
 
 	query_tell(s, commit);
-	if (s->ready && commit->table == s->tables.allocations) /* before, rows are only restored */
+	if (s->ready &&
+		commit->table == s->tables.allocations) /* before, rows are only restored */
 		history_changed(&s->history, commit);
 	if (commit->table == s->tables.allocations && changes_pool_addresses(commit))
 		config_status_changed(&s->cluster.status);
@@ -150,7 +152,8 @@ static void on_restored(struct statd *s)
 	const gid_t same = (gid_t)-1; /* the group of the process */
 
 	if (mkdir(s->options->runtime_dir, RUNTIME_DIR_MODE) == 0)
-		(void)chmod(s->options->runtime_dir, RUNTIME_DIR_MODE); /* the umask restricts mkdir() */
+		(void)chmod(s->options->runtime_dir,
+			RUNTIME_DIR_MODE); /* the umask restricts mkdir() */
 	else if (errno != EEXIST)
 		return err_errno(err, errno, "runtime directory %s", s->options->runtime_dir);
 	if (open_socket(s, SOCKET_MANAGER, s->options->manager_group, same, err) < 0 ||
@@ -165,7 +168,10 @@ static void on_restored(struct statd *s)
 	gid_t group = (gid_t)-1;
 
 	if (!s->options->metrics_address)
-		return s->options->metrics_traffic ? err_set(err, ERR_INVALID, "--metrics-traffic needs --metrics-address") : 0;
+		return s->options->metrics_traffic
+			       ? err_set(err, ERR_INVALID,
+					 "--metrics-traffic needs --metrics-address")
+			       : 0;
 	if (s->options->query_group && group_parse(s->options->query_group, &group, err) < 0)
 		return -1;
 	s->metrics_endpoint = metrics_endpoint_open(s->options->metrics_address, group, err);
@@ -191,8 +197,8 @@ static void expect_peers(struct statd *s)
 }
 
 /* Without `given`, the usual name is used; if that has no ID, no user can have the role. */
-[[nodiscard]] static int find_user(struct statd *s, enum peer_role role, const char *given, const char *usual,
-	struct err *err)
+[[nodiscard]] static int find_user(struct statd *s, enum peer_role role, const char *given,
+	const char *usual, struct err *err)
 {
 	struct identity id;
 
@@ -347,7 +353,9 @@ static void admit_peers(struct statd *s)
 
 	for (int i = 0; i < SOCKET_MAX; i++)
 		if (rpc_admit(s->socket_fds[i], &err) < 0)
-			LOG(ERROR, FIELDS(F("socket", statd_listen[i].name), F("err", err.message)),
+			LOG(ERROR,
+				FIELDS(F("socket", statd_listen[i].name),
+					F("err", err.message)),
 				"cannot accept connections");
 }
 
@@ -355,7 +363,7 @@ static void close_all(struct statd *s)
 {
 	table_unwatch(s->watches[0]);
 	table_unwatch(s->watches[1]);
-	watch_close(s);
+	observer_close(s);
 	traffic_close(s);
 	examples_close(s);
 	for (int i = 0; i < SOCKET_MAX; i++) {
@@ -409,14 +417,15 @@ void statd_start(struct statd *s)
 	s->publisher.ctx = s;
 	s->watches[0] = table_watch(s->tables.devices, on_table_changed, s);
 	s->watches[1] = table_watch(s->tables.allocations, on_table_changed, s);
-	watch_start(s);
+	observer_start(s);
 	serve(s, SOCKET_QUERY);
 	metrics_endpoint_start(s->metrics_endpoint, s->loop, scrape, s);
 	daemon_ready(&s->daemon);
 	cluster_begin(&s->cluster, s->loop, s->records.dir_fd, &cluster_owner, s);
 }
 
-static void on_last_report(void *ctx, const struct kube_error *error UNUSED, const json_t *object UNUSED)
+static void on_last_report(
+	void *ctx, const struct kube_error *error UNUSED, const json_t *object UNUSED)
 {
 	statd_job_end(ctx);
 }
@@ -446,7 +455,6 @@ void statd_fini(struct statd *s)
 	strmap_fini(&s->unprepared);
 	strlist_fini(&s->broken);
 	strlist_fini(&s->unrecorded);
-	strlist_fini(&s->uncompared);
 	strmap_fini(&s->broken_devices);
 	address_turns_fini(&s->address_turns);
 	service_subnets_fini(&s->service_subnets);

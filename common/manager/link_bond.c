@@ -40,7 +40,7 @@ static void member_request_init(const struct device_attach *a, struct member_req
 	ret->request = *a;
 	ret->request.allocation = &ret->alloc;
 	ret->request.if_name = config_member_name(a->allocation->config, ret->name);
-	attach_keep_down(&ret->request);
+	ret->request.stage.v = attach_enters(a) ? ATTACH_DOWN : ATTACH_UPDATE;
 }
 
 static bool is_bond(const struct link_info *link)

@@ -26,7 +26,8 @@
 #include "common/netdev/netlink/netns.h"
 #include "common/netdev/adapter/rdma.h"
 
-#define TIDY_MS 20 /* after an answer others work for the same caller; devices are freed by the dozen, too */
+#define TIDY_MS                                                                                \
+	20 /* after an answer others work for the same caller; devices are freed by the dozen, too */
 
 /* result is of the method's type, zeroed. All but -1 are answered with it; what 0 and 1 mean is the method's. */
 typedef int operation(
@@ -60,8 +61,8 @@ static void stop_watches(struct manager *m, const struct device_alloc *a)
 	router_watch_stop(&m->host->router_watches, a);
 }
 
-void manager_read_files(const struct manager *m, const struct device_alloc *a, const struct device *device,
-	struct file_numbers *ret)
+void manager_read_files(const struct manager *m, const struct device_alloc *a,
+	const struct device *device, struct file_numbers *ret)
 {
 	if (m->ops->sysfs)
 		device_files_read(m->ops->sysfs(m->ctx), a, device, ret);
@@ -81,7 +82,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	(void)uv_timer_start(&m->tidy, manager_on_tidy, RETRY_MS, 0);
 }
 
-[[nodiscard]] static int free_device(struct manager *m, const struct device_alloc *a, struct err *err)
+[[nodiscard]] static int free_device(
+	struct manager *m, const struct device_alloc *a, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	int rc = manager_device_open(m->ops, m->host, a, &d, err);
@@ -98,8 +100,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	return 0;
 }
 
-[[nodiscard]] static int serve_free(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_free(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	struct device_free_result *r = result;
 	const int rc = take_unfinished(free_device(m, request, err), &r->unfinished, err);
@@ -112,13 +114,15 @@ void manager_on_tidy(uv_timer_t *timer)
 /* --- setup -------------------------------------------------------------------------------- */
 
 /* What the manager has observed of a device may hide its kind, so only one of the inventory is judged in full. */
-[[nodiscard]] static int check_offered(struct manager *m, const struct device_alloc *a, bool is_observed, struct err *err)
+[[nodiscard]] static int check_offered(
+	struct manager *m, const struct device_alloc *a, bool is_observed, struct err *err)
 {
 	cleanup_free char *subject = xasprintf("device %s", a->device->name);
 	struct candidate candidate = {.device = a->device, .subject = subject};
 
 	if (!manager_has_name(m, a->device->name))
-		return err_set(err, ERR_NOT_FOUND, "is not in the inventory of manager '%s'", m->ops->type->name);
+		return err_set(err, ERR_NOT_FOUND, "is not in the inventory of manager '%s'",
+			m->ops->type->name);
 	if (!a->config)
 		return 0;
 	if (is_observed)
@@ -126,8 +130,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	return manager_fit(m->ops->type, &candidate, a->config, err) == 0 ? 0 : -1;
 }
 
-[[nodiscard]] static int run(struct manager *m, const struct device_alloc *a, manager_device_op *op,
-	struct device_result *ret, struct err *err)
+[[nodiscard]] static int run(struct manager *m, const struct device_alloc *a,
+	manager_device_op *op, struct device_result *ret, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	int rc;
@@ -140,8 +144,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	return take_unfinished(rc, &ret->unfinished, err);
 }
 
-[[nodiscard]] static int serve_observe(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_observe(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	struct device_result *r = result;
 
@@ -157,8 +161,8 @@ void manager_on_tidy(uv_timer_t *timer)
 
 /* An answer that statd does not take would end the connection, and what was done with it stay.
  * It is undone as a leftover is: a state that no message can hold is no help. */
-[[nodiscard]] static int prepare(struct manager *m, const struct device_alloc *a, manager_device_op *op,
-	struct device_result *ret, struct err *err)
+[[nodiscard]] static int prepare(struct manager *m, const struct device_alloc *a,
+	manager_device_op *op, struct device_result *ret, struct err *err)
 {
 	struct err later;
 
@@ -168,7 +172,8 @@ void manager_on_tidy(uv_timer_t *timer)
 	if (device_check(ret->device, err) < 0 ||
 		(m->ops->made_link && link_set_ethtool(m->host, a, a->device->name, err) < 0)) {
 		if (free_device(m, a, &later) < 0)
-			LOG(ERROR, FIELDS(F("device", a->device->name), F("err", later.message)),
+			LOG(ERROR,
+				FIELDS(F("device", a->device->name), F("err", later.message)),
 				"what was set up stays");
 		return -1;
 	}
@@ -178,44 +183,39 @@ void manager_on_tidy(uv_timer_t *timer)
 	return ret->unfinished ? MANAGER_UNFINISHED : 0;
 }
 
-[[nodiscard]] static int serve_setup(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_setup(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	if (check_offered(m, request, m->ops->observe != NULL, err) < 0)
 		return -1;
 	return prepare(m, request, m->ops->setup, result, err);
 }
 
-[[nodiscard]] static int serve_recover(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_recover(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	return prepare(m, request, m->ops->recover, result, err);
 }
 
 /* --- in the pod --------------------------------------------------------------------------- */
 
-[[nodiscard]] static int open_pod(const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
+[[nodiscard]] static int open_pod(
+	const struct manager *m, int socket_fd, struct nl *ret, struct err *err)
 {
 	if (netns_check_socket(socket_fd, NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
 		return -1;
 	return nl_init(ret, socket_fd, err);
 }
 
-[[nodiscard]] static int serve_check(struct manager *m, const void *request, int *fds,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_check(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	struct name_list_result *r = result;
 	cleanup_nl struct nl pod = {};
 
-	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_check_names(&pod, request, &r->taken, err);
-}
-
-[[nodiscard]] static int serve_probe(struct manager *m, const void *request, int *fds, void *result,
-	struct err *err)
-{
-	cleanup_nl struct nl pod = {};
-
-	return open_pod(m, fds[0], &pod, err) < 0 ? -1 : link_probe(&pod, request, result, err);
+	return open_pod(m, fds[0], &pod, err) < 0
+		       ? -1
+		       : link_check_names(&pod, request, &r->taken, err);
 }
 
 /* --- addresses that others have ----------------------------------------------------------- */
@@ -223,7 +223,9 @@ void manager_on_tidy(uv_timer_t *timer)
 [[nodiscard]] static int update_node_net(const struct manager *m, struct err *err)
 {
 	if (!m->ops->type->moves_link)
-		return err_set(err, ERR_INVALID, "devices of manager '%s' have no link of their own", m->ops->type->name);
+		return err_set(err, ERR_INVALID,
+			"devices of manager '%s' have no link of their own",
+			m->ops->type->name);
 	return node_net_update(&m->host->net, &m->host->nl, err);
 }
 
@@ -235,35 +237,46 @@ void manager_on_tidy(uv_timer_t *timer)
 	return rc;
 }
 
-[[nodiscard]] static int serve_survey(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_survey(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	const struct device_survey *survey = request;
 
-	if (update_node_net(m, err) < 0 || manager_device_open(m->ops, m->host, survey->allocation, &d, err) < 0)
+	if (update_node_net(m, err) < 0 ||
+		manager_device_open(m->ops, m->host, survey->allocation, &d, err) < 0)
 		return without_not_found(-1, err);
 	return without_not_found(node_survey(m->ctx, &d, survey, result, err), err);
 }
 
 /* Returns out, or NULL if no link of the node is in the device's network. The uplink is not in the device's VLAN. */
-static const char *find_uplink(const struct manager *m, const struct manager_device *d, char out[static IFNAMSIZ])
+static const char *find_uplink(
+	const struct manager *m, const struct manager_device *d, char out[static IFNAMSIZ])
 {
-	return !(d->alloc->config && d->alloc->config->vlan.v) && m->ops->uplink && m->ops->uplink(m->ctx, d, out) ? out : NULL;
+	return !(d->alloc->config && d->alloc->config->vlan.v) && m->ops->uplink &&
+			       m->ops->uplink(m->ctx, d, out)
+		       ? out
+		       : NULL;
 }
 
-[[nodiscard]] static int serve_ask(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_ask(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	const struct device_ask *ask = request;
 	char uplink[IFNAMSIZ];
 
 	if (update_node_net(m, err) < 0 ||
-		(ask->allocation && manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
+		(ask->allocation &&
+			manager_device_open(m->ops, m->host, ask->allocation, &d, err) < 0))
 		return -1;
-	return link_ask_on_host(&m->host->nl, m->host->netns_fd, &m->host->net, m->host->far_addresses, ask->allocation ? find_uplink(m, &d, uplink) : NULL, ask, result, err);
+	return link_ask_on_host(&m->host->nl, m->host->netns_fd, &m->host->net,
+		m->host->far_addresses, ask->allocation ? find_uplink(m, &d, uplink) : NULL,
+		ask, result, err);
 }
 
-static void inspect_gids(struct manager *m, const struct link_inspection *k, struct link_findings *to)
+static void inspect_gids(
+	struct manager *m, const struct link_inspection *k, struct link_findings *to)
 {
 	const struct device_alloc *a = k->request->allocation;
 	cleanup_manager_device struct manager_device d = {};
@@ -278,7 +291,8 @@ static void inspect_gids(struct manager *m, const struct link_inspection *k, str
 }
 
 /* A port that differs explains a silent router. statd is notified, so that it has the port mended. */
-static void inspect_port(struct manager *m, const struct device_alloc *a, struct link_findings *to)
+static void inspect_port(
+	struct manager *m, const struct device_alloc *a, struct link_findings *to)
 {
 	cleanup_manager_device struct manager_device d = {};
 	struct device_verdict verdict = {};
@@ -287,28 +301,33 @@ static void inspect_port(struct manager *m, const struct device_alloc *a, struct
 	if (!m->ops->mend || manager_device_open(m->ops, m->host, a, &d, &none) < 0)
 		return;
 	d.reads_anew = true;
-	if (m->ops->verify(m->ctx, &d, &verdict, &none) == 0 && verdict.port && verdict.port->difference) {
-		difference_add(&to->differences, PART_LINK, "a program on the node has changed the VF's port to %s",
+	if (m->ops->verify(m->ctx, &d, &verdict, &none) == 0 && verdict.port &&
+		verdict.port->difference) {
+		difference_add(&to->differences, PART_LINK,
+			"a program on the node has changed the VF's port to %s",
 			verdict.port->difference);
+		to->has_altered_port = (struct rec_bool){true, true};
 		suspects_add(&m->host->suspects, d.name);
 	}
 	rec_fini(api_method_info(API_DEVICE_VERIFY)->result, &verdict);
 }
 
 /* A link that can do without advertised routers gets its watch only now, so that no attach pays for it. */
-[[nodiscard]] static int serve_inspect(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+[[nodiscard]] static int serve_read(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
-	const struct device_inspect *r = request;
+	const struct device_read *r = request;
 	struct link_findings *found = result;
 	cleanup_nl struct nl pod = {};
-	const struct link_inspection k = {&pod, &m->host->nl, m->host->netns_fd, &m->host->net, r};
+	const struct link_inspection k = {
+		&pod, &m->host->nl, m->host->netns_fd, &m->host->net, r};
 
 	if (update_node_net(m, err) < 0 || open_pod(m, fds[0], &pod, err) < 0)
 		return -1;
-	if (r->is_last.v && lacks_router_watch(m, r->allocation))
-		suspects_add(&m->host->suspects, r->allocation->device->name);
 	if (link_inspect(&k, found, err) < 0)
 		return -1;
+	if (found->is_up.set && lacks_router_watch(m, r->allocation))
+		suspects_add(&m->host->suspects, r->allocation->device->name);
 	if (r->description || r->has_silence.v)
 		inspect_port(m, r->allocation, found);
 	if (r->description && found->addresses.n > 0)
@@ -316,11 +335,15 @@ static void inspect_port(struct manager *m, const struct device_alloc *a, struct
 	return 0;
 }
 
-[[nodiscard]] static int serve_ask_alone(struct manager *m, const void *request, int *fds, void *result, struct err *err)
+[[nodiscard]] static int serve_ask_alone(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	cleanup_nl struct nl alone = {};
 
-	return open_pod(m, fds[0], &alone, err) < 0 ? -1 : link_ask_alone(&alone, &m->host->nl, m->host->netns_fd, request, result, err);
+	return open_pod(m, fds[0], &alone, err) < 0
+		       ? -1
+		       : link_ask_alone(
+				 &alone, &m->host->nl, m->host->netns_fd, request, result, err);
 }
 
 /* --- moving ------------------------------------------------------------------------------- */
@@ -340,8 +363,8 @@ static void moving_fini(struct moving *mv)
 #define cleanup_moving __attribute__((cleanup(moving_fini)))
 
 /* fds: the pod's namespace, and a socket inside it. */
-[[nodiscard]] static int moving_init(const struct manager *m, const struct device_attach *a, const int *fds,
-	struct moving *ret, struct err *err)
+[[nodiscard]] static int moving_init(const struct manager *m, const struct device_attach *a,
+	const int *fds, struct moving *ret, struct err *err)
 {
 	const bool is_route = m->ops->type->socket == POD_SOCKET_ROUTE;
 	const int protocol = is_route ? NETLINK_ROUTE : NETLINK_GENERIC;
@@ -365,21 +388,28 @@ static bool is_member(const struct moving *mv, const struct device_attach *a)
 	return mv->pod.sock && config_is_member(a->allocation->config);
 }
 
-/* What follows the attach of a link that is up, or that its pod has set down. */
-[[nodiscard]] static int describe_attached(struct manager *m, struct moving *mv, const struct device_attach *a,
+[[nodiscard]] static int probe_link(struct moving *mv, const struct device_attach *a,
 	struct device_attach_result *r, struct err *err)
+{
+	if (!a->probe || !mv->pod.sock)
+		return 0;
+	r->probed = xcalloc(1, sizeof(*r->probed));
+	return link_probe(&mv->pod, a->probe, r->probed, err);
+}
+
+/* What follows the attach of a link that is up, or that its pod has set down. */
+[[nodiscard]] static int describe_attached(struct manager *m, struct moving *mv,
+	const struct device_attach *a, struct device_attach_result *r, struct err *err)
 {
 	const struct link_view view = link_view_of_attach(m, &mv->device);
 
 	if (view.hash.set)
 		r->view = xmemdup(&view, sizeof(view));
-	if (attach_mode(a) != ATTACH_UPDATE && config_needs_advertised_router(a->allocation->config) &&
+	if (a->stage.v != ATTACH_UPDATE &&
+		config_needs_advertised_router(a->allocation->config) &&
 		lacks_router_watch(m, a->allocation))
 		suspects_add(&m->host->suspects, mv->device.name);
-	if (!a->probe)
-		return 0;
-	r->probed = xcalloc(1, sizeof(*r->probed));
-	return link_probe(&mv->pod, a->probe, r->probed, err);
+	return probe_link(mv, a, r, err);
 }
 
 static void fit_message(char *text)
@@ -393,16 +423,19 @@ static void fit_message(char *text)
 
 /* Adds to the manager's note what the link's setup has left undone. statd replaces its note if an answer has a note or the
  * device, and sends an Event for a new one only if the answer has the device. */
-static void add_link_note(struct nl *pod, const struct device_attach *a, struct device_attach_result *r)
+static void add_link_note(
+	struct nl *pod, const struct device_attach *a, struct device_attach_result *r)
 {
 	const struct device_config *config = a->allocation->config;
 	const bool had_note = a->allocation->has_note.v, replaces_note = r->note || r->device;
-	const bool is_set_anew = !r->was_there.v || strlist_has(&a->change->paths, "interface.mtu");
+	const bool is_set_anew =
+		!r->was_there.v || strlist_has(&a->change->paths, "interface.mtu");
 	cleanup_link_info struct link_info link = {};
 	cleanup_free char *note = NULL;
 	struct err gone;
 
-	if (!link_setup_may_have_note(config) || (config_is_member(config) && !config_is_first_member(config)))
+	if (!link_setup_may_have_note(config) ||
+		(config_is_member(config) && !config_is_first_member(config)))
 		return;
 	/* A link in use is the pod's to change, so it is only read to find out whether an earlier note still applies. */
 	if (!is_set_anew && !(had_note && replaces_note))
@@ -414,7 +447,7 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 		return;
 	note = link.up ? link_setup_note(config, &link, &r->addresses) : NULL;
 	/* A note from before the link is brought up is statd's own, and stays. */
-	if (!note && (!had_note || attach_mode(a) == ATTACH_BRING_UP))
+	if (!note && (!had_note || a->stage.v == ATTACH_BRING_UP))
 		return;
 	if (note) {
 		cleanup_free char *of_manager = r->note;
@@ -429,10 +462,11 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 }
 
 /* change: a copy of the request's, to which the node's changes are added. */
-[[nodiscard]] static int attach_moving(struct manager *m, struct moving *mv, struct device_attach a, struct link_change *change,
-	struct device_attach_result *r, struct err *err)
+[[nodiscard]] static int attach_moving(struct manager *m, struct moving *mv,
+	struct device_attach a, struct link_change *change, struct device_attach_result *r,
+	struct err *err)
 {
-	const bool brings_up = attach_mode(&a) == ATTACH_BRING_UP;
+	const bool brings_up = a.stage.v == ATTACH_BRING_UP;
 
 	if (a.check && link_check_names(&mv->pod, a.check, NULL, err) < 0)
 		return without_not_found(-1, err);
@@ -444,57 +478,69 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 	if (a.may_be_there.v && !brings_up)
 		link_view_compare(m, &mv->device, &change->paths);
 	a.change = change;
-	if ((is_member(mv, &a) ? bond_member_attach : m->ops->attach)(m->ctx, &mv->device, &a, &mv->ends, r, err) < 0)
+	if ((is_member(mv, &a) ? bond_member_attach : m->ops->attach)(
+		    m->ctx, &mv->device, &a, &mv->ends, r, err) < 0)
 		return -1;
 	add_link_note(&mv->pod, &a, r);
 	if (!brings_up)
 		r->link = link_place_of(&mv->ends, r->member ? r->member : r->if_name);
-	return attach_keeps_down(&a) && !r->was_there.v ? 0 : without_not_found(describe_attached(m, mv, &a, r, err), err);
+	return attach_keeps_down(&a) && !r->was_there.v
+		       ? 0
+		       : without_not_found(describe_attached(m, mv, &a, r, err), err);
 }
 
-[[nodiscard]] static int serve_attach(struct manager *m, const void *request, int *fds, void *result,
-	struct err *err)
+[[nodiscard]] static int try_stand_in(struct manager *m, struct moving *mv,
+	const struct device_attach *a, struct device_try_result *r, struct err *err)
+{
+	int rc = 0;
+
+	if (attach_enters(a))
+		rc = check_offered(m, a->allocation, false, err) < 0
+			     ? -1
+			     : m->ops->stand_in(
+				       m->ctx, &mv->device, a->if_name, &mv->ends, err);
+	r->has_link = (struct rec_bool){rc == 0, true};
+	r->untried = take_ptr(mv->device.note);
+	if (r->untried)
+		str_sanitize(r->untried);
+	return rc != 0 ? MIN(rc, 0) : link_stand_in_set_up(&mv->ends, mv->device.mark, a, err);
+}
+
+/* Returns 1 for a call that is not logged: a trial, a probe, or an update without a change. */
+[[nodiscard]] static int serve_attach(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	const struct device_attach *a = request;
+	struct device_attach_result *r = result;
 	cleanup_moving struct moving mv = {};
 	struct link_change change = {};
 	int rc;
 
+	if (a->is_trial.v)
+		r->tried = xcalloc(1, sizeof(*r->tried));
+	if (a->is_trial.v || a->stage.v == ATTACH_PROBE)
+		r->if_name = xstrdup(a->if_name);
+	if (a->is_trial.v && !m->ops->stand_in)
+		return 1;
 	if (moving_init(m, a, fds, &mv, err) < 0)
 		return -1;
+	if (r->if_name)
+		return (r->tried ? try_stand_in(m, &mv, a, r->tried, err)
+				 : probe_link(&mv, a, r, err)) < 0
+			       ? -1
+			       : 1;
 	if (a->change)
 		rec_copy(&rec_link_change, &change, a->change);
-	rc = mv.pod.sock ? attach_moving(m, &mv, *a, &change, result, err)
-			 : m->ops->attach(m->ctx, &mv.device, a, &mv.ends, result, err);
+	rc = mv.pod.sock ? attach_moving(m, &mv, *a, &change, r, err)
+			 : m->ops->attach(m->ctx, &mv.device, a, &mv.ends, r, err);
 	rec_fini(&rec_link_change, &change);
 	settle(m, &mv.device);
-	/* a mere comparison of netclaim's tables is not logged */
-	return rc == 0 && attach_mode(a) == ATTACH_UPDATE && !a->change ? 1 : rc;
-}
-
-[[nodiscard]] static int serve_try(struct manager *m, const void *request, int *fds, void *result, struct err *err)
-{
-	const struct device_attach *a = request;
-	struct device_try_result *r = result;
-	cleanup_moving struct moving mv = {};
-	int rc = 0;
-
-	if (!m->ops->stand_in)
-		return 0;
-	if (moving_init(m, a, fds, &mv, err) < 0)
-		return -1;
-	if (attach_mode(a) == ATTACH_ENTER)
-		rc = check_offered(m, a->allocation, false, err) < 0 ? -1 : m->ops->stand_in(m->ctx, &mv.device, a->if_name, &mv.ends, err);
-	r->has_link = (struct rec_bool){rc == 0, true};
-	r->untried = take_ptr(mv.device.note);
-	if (r->untried)
-		str_sanitize(r->untried);
-	return rc != 0 ? MIN(rc, 0) : link_stand_in_set_up(&mv.ends, mv.device.mark, a, err);
+	return rc == 0 && a->stage.v == ATTACH_UPDATE && !a->change ? 1 : rc;
 }
 
 /* fds: the pod's namespace, and an RDMA socket inside it. */
-[[nodiscard]] static int serve_rdma(struct manager *m, const void *request, int *fds, void *result,
-	struct err *err)
+[[nodiscard]] static int serve_rdma(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	const struct device_rdma *rdma = request;
@@ -503,7 +549,8 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 	int rc;
 
 	if (!m->ops->rdma)
-		return err_set(err, ERR_INVALID, "manager '%s' does not support device.rdma", m->ops->type->name);
+		return err_set(err, ERR_INVALID, "manager '%s' does not support device.rdma",
+			m->ops->type->name);
 	if (netns_check(fds[0], m->host->netns_fd, err) < 0 ||
 		netns_check_socket(fds[1], NETLINK_RDMA, fds[0], m->host->netns_fd, err) < 0 ||
 		nl_init_rdma(&pod, fds[1], err) < 0 ||
@@ -517,8 +564,8 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 	return take_unfinished(rc, &r->unfinished, err);
 }
 
-[[nodiscard]] static int serve_detach(struct manager *m, const void *request, int *fds,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_detach(
+	struct manager *m, const void *request, int *fds, void *result, struct err *err)
 {
 	const struct device_attach *a = request;
 	struct device_free_result *r = result;
@@ -528,15 +575,16 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 	if (moving_init(m, request, fds, &mv, err) < 0)
 		return -1;
 	stop_watches(m, a->allocation);
-	rc = (is_member(&mv, a) ? bond_member_detach : m->ops->detach)(m->ctx, &mv.device, a, &mv.ends, err);
+	rc = (is_member(&mv, a) ? bond_member_detach : m->ops->detach)(
+		m->ctx, &mv.device, a, &mv.ends, err);
 	if (rc >= 0 && rc != MANAGER_UNFINISHED && mv.pod.sock)
 		link_setup_clean(&mv.pod, a->allocation->config, a->if_name);
 	settle(m, &mv.device);
 	return take_unfinished(rc, &r->unfinished, err);
 }
 
-[[nodiscard]] static int serve_reclaim(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_reclaim(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	struct device_reclaim_result *r = result;
@@ -546,7 +594,8 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 		return -1;
 	rc = m->ops->reclaim(m->ctx, &d, err);
 	/* A container can keep the namespace of an ended sandbox alive, and with it the link and its addresses. */
-	if (rc > 0 && d.alloc->link && link_delete_at_place(&m->host->nl, d.alloc->link, d.mark, err) < 0)
+	if (rc > 0 && d.alloc->link &&
+		link_delete_at_place(&m->host->nl, d.alloc->link, d.mark, err) < 0)
 		rc = -1;
 	settle(m, &d);
 	r->not_found = (struct rec_bool){rc > 0, rc > 0};
@@ -556,7 +605,8 @@ static void add_link_note(struct nl *pod, const struct device_attach *a, struct 
 /* --- what has become of a device ---------------------------------------------------------- */
 
 /* A device that was created again at once may differ in nothing else. */
-static void verify_files(const struct manager *m, const struct device_alloc *a, struct device_verdict *ret)
+static void verify_files(
+	const struct manager *m, const struct device_alloc *a, struct device_verdict *ret)
 {
 	cleanup_file_numbers struct file_numbers present = {};
 
@@ -569,7 +619,8 @@ static void verify_files(const struct manager *m, const struct device_alloc *a, 
 	ret->is_back = (struct rec_bool){true, true};
 }
 
-int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err)
+int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret,
+	struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 	cleanup_strlist struct strlist changes = {};
@@ -579,7 +630,8 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 		return -1;
 	verify_files(m, a, ret);
 	if (a->in_sandbox.v && !ret->lost) {
-		if (m->ops->type->moves_link && config_has_routing(a->config) && update_node_net(m, err) < 0)
+		if (m->ops->type->moves_link && config_has_routing(a->config) &&
+			update_node_net(m, err) < 0)
 			return -1;
 		link_view_compare(m, &d, &changes);
 	}
@@ -592,51 +644,60 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 		ret->wants_watch = (struct rec_bool){true, true};
 	else if (router_watch_take_update(&m->host->router_watches, a))
 		ret->is_outdated = (struct rec_bool){true, true};
-	if (!ret->lost && a->link && !config_is_member(a->config) && router_watch_runs(&m->host->router_watches, a)) {
+	if (!ret->lost && a->link && !config_is_member(a->config) &&
+		router_watch_runs(&m->host->router_watches, a)) {
 		ret->link = xcalloc(1, sizeof(*ret->link));
-		if (link_addresses_at_place(&m->host->nl, a->link, &ret->link->addresses, err) < 0)
+		if (link_addresses_at_place(&m->host->nl, a->link, &ret->link->addresses, err) <
+			0)
 			return -1;
 	}
 	suspects_judged(&m->host->suspects, d.name, ret);
 	return 0;
 }
 
-[[nodiscard]] static int serve_verify(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_verify(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	return manager_verify(m, request, result, err);
 }
 
-[[nodiscard]] static int serve_mend(struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
+[[nodiscard]] static int serve_mend(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	cleanup_manager_device struct manager_device d = {};
 
 	if (!m->ops->mend)
-		return err_set(err, ERR_INVALID, "manager '%s' does not support device.mend", m->ops->type->name);
-	return manager_device_open(m->ops, m->host, request, &d, err) < 0 ? -1 : m->ops->mend(m->ctx, &d, result, err);
+		return err_set(err, ERR_INVALID, "manager '%s' does not support device.mend",
+			m->ops->type->name);
+	return manager_device_open(m->ops, m->host, request, &d, err) < 0
+		       ? -1
+		       : m->ops->mend(m->ctx, &d, result, err);
 }
 
-[[nodiscard]] static int serve_watch(struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
+[[nodiscard]] static int serve_watch(
+	struct manager *m, const void *request, int *fds, void *result UNUSED, struct err *err)
 {
 	const struct device_alloc *a = request;
 
 	if (netns_check_socket(fds[0], NETLINK_ROUTE, -1, m->host->netns_fd, err) < 0)
 		return -1;
 	if (!lacks_router_watch(m, a))
-		return link_watch_start(&m->host->watches, &m->loop, &m->host->nl, a, take_fd(&fds[0]), err);
-	if (router_watch_start(&m->host->router_watches, &m->loop, a, take_fd(&fds[0]), err) < 0)
+		return link_watch_start(
+			&m->host->watches, &m->loop, &m->host->nl, a, take_fd(&fds[0]), err);
+	if (router_watch_start(&m->host->router_watches, &m->loop, a, take_fd(&fds[0]), err) <
+		0)
 		return -1;
 	/* the next verdict may ask for an update, or for another socket for the carrier */
 	suspects_add(&m->host->suspects, a->device->name);
 	return 0;
 }
 
-[[nodiscard]] static int serve_audit(struct manager *m, const void *request, int *fds UNUSED,
-	void *result, struct err *err)
+[[nodiscard]] static int serve_audit(
+	struct manager *m, const void *request, int *fds UNUSED, void *result, struct err *err)
 {
 	const struct device_audit *audit = request;
 
-	return manager_find_leftovers(
-		m->ops, m->ctx, m->host, &audit->claim_uids, result, err);
+	return manager_find_leftovers(m->ops, m->ctx, m->host, &audit->claim_uids, result, err);
 }
 
 [[nodiscard]] static int serve_count(struct manager *m, const void *request, int *fds UNUSED,
@@ -659,7 +720,8 @@ int manager_verify(struct manager *m, const struct device_alloc *a, struct devic
 
 static const struct {
 	operation *run;
-	const char *done[MANAGER_UNFINISHED + 1]; /* what the log says, by what it has returned; NULL: nothing */
+	const char *done[MANAGER_UNFINISHED +
+			 1]; /* what the log says, by what it has returned; NULL: nothing */
 } operations[API_METHOD_MAX] = {
 	[API_DEVICE_OBSERVE] = {serve_observe, {NULL}},
 	[API_DEVICE_SETUP] = {serve_setup, {"device set up"}},
@@ -667,7 +729,6 @@ static const struct {
 	[API_DEVICE_FREE] = {serve_free, {"device freed"}},
 	[API_DEVICE_CHECK] = {serve_check, {NULL}},
 	[API_DEVICE_ATTACH] = {serve_attach, {"device attached"}},
-	[API_DEVICE_PROBE] = {serve_probe, {NULL}},
 	[API_DEVICE_SURVEY] = {serve_survey, {NULL}},
 	[API_DEVICE_ASK] = {serve_ask, {NULL}},
 	[API_DEVICE_ASK_ALONE] = {serve_ask_alone, {NULL}},
@@ -680,10 +741,9 @@ static const struct {
 	[API_DEVICE_VERIFY] = {serve_verify, {NULL}},
 	[API_DEVICE_MEND] = {serve_mend, {NULL}},
 	[API_DEVICE_WATCH] = {serve_watch, {NULL}},
-	[API_DEVICE_INSPECT] = {serve_inspect, {NULL}},
+	[API_DEVICE_READ] = {serve_read, {NULL}},
 	[API_DEVICE_AUDIT] = {serve_audit, {NULL}},
 	[API_DEVICE_COUNT] = {serve_count, {NULL}},
-	[API_DEVICE_TRY] = {serve_try, {NULL}},
 };
 
 /* What a line of the log says of a call. The line is written after the answer, which lets go of the
@@ -765,7 +825,6 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_FREE, serve},
 	{API_DEVICE_CHECK, serve},
 	{API_DEVICE_ATTACH, serve},
-	{API_DEVICE_PROBE, serve},
 	{API_DEVICE_SURVEY, serve},
 	{API_DEVICE_ASK, serve},
 	{API_DEVICE_ASK_ALONE, serve},
@@ -775,8 +834,7 @@ const struct rpc_service manager_calls[N_MANAGER_CALLS] = {
 	{API_DEVICE_VERIFY, serve},
 	{API_DEVICE_MEND, serve},
 	{API_DEVICE_WATCH, serve},
-	{API_DEVICE_INSPECT, serve},
+	{API_DEVICE_READ, serve},
 	{API_DEVICE_AUDIT, serve},
 	{API_DEVICE_COUNT, serve},
-	{API_DEVICE_TRY, serve},
 };

@@ -20,8 +20,8 @@ struct manager {
 	uint64_t looked_at; /* time of the last inventory */
 	uint64_t look_by;   /* time of the next one at the latest, if is_due */
 	bool is_due;        /* an event has changed devices since */
-	uv_timer_t rest;   /* active while reports of the kernel wait */
-	uint64_t burst_at; /* when n_wakes began to count them */
+	uv_timer_t rest;    /* active while reports of the kernel wait */
+	uint64_t burst_at;  /* when n_wakes began to count them */
 	unsigned n_wakes;
 	uv_timer_t tidy; /* active while tidy() must be called */
 	uv_poll_t watch;
@@ -30,7 +30,7 @@ struct manager {
 	struct strlist routed; /* devices whose links in pods depend on the node's addresses */
 	uint64_t node_hash;    /* of those addresses when the devices were last suspected */
 
-	struct buf names;   /* of the inventory's devices, each with its NUL */
+	struct buf names; /* of the inventory's devices, each with its NUL */
 	size_t n_names;
 	uint64_t published; /* hash of the last inventory */
 	bool is_recording;  /* manager.record is not answered yet */
@@ -53,12 +53,13 @@ rpc_handler manager_on_configure, manager_on_restore;
 
 /* --- manager_calls.c ---------------------------------------------------------------------- */
 
-#define N_MANAGER_CALLS 22
+#define N_MANAGER_CALLS 20
 extern const struct rpc_service manager_calls[N_MANAGER_CALLS];
 /* *ret is zeroed. */
-[[nodiscard]] int manager_verify(struct manager *m, const struct device_alloc *a, struct device_verdict *ret, struct err *err);
+[[nodiscard]] int manager_verify(struct manager *m, const struct device_alloc *a,
+	struct device_verdict *ret, struct err *err);
 /* The numbers of the files that containers would get of this prepared device now. *ret is zeroed. */
-void manager_read_files(const struct manager *m, const struct device_alloc *a, const struct device *device,
-	struct file_numbers *ret);
+void manager_read_files(const struct manager *m, const struct device_alloc *a,
+	const struct device *device, struct file_numbers *ret);
 /* Calls tidy(). */
 void manager_on_tidy(uv_timer_t *timer);

@@ -171,28 +171,21 @@ extern const struct rec_desc rec_link_place;
 
 /* --- packet filters ----------------------------------------------------------------------- */
 
-/* The tables of nftables that an allocation has in its sandbox. Unset: it has none. 0: that is uncertain. */
+/* What an allocation's pool and claim have last asked for; unset: nothing. It outlasts the pool. */
 struct row_filter {
-	struct rec_int
-		rules; /* packet_filter_hash() of its pool, or 1 if only the claim has a filter */
+	struct rec_int rules;         /* packet_filter_hash() of its pool, or RULES_OF_CLAIM */
 	struct rec_int anti_spoofing; /* GUARDS_* */
 };
 extern const struct rec_desc rec_row_filter;
-#define GUARDS_ALL 1 /* antiSpoofing */
-#define GUARDS_MAC 2 /* macSpoofCheck */
+#define RULES_OF_CLAIM 1 /* the pool has none */
+#define GUARDS_ALL     1 /* antiSpoofing */
+#define GUARDS_MAC     2 /* macSpoofCheck */
 
 /* --- answers of UDP servers --------------------------------------------------------------- */
 
 /* The addresses of a pod from which a UDP server answers only with the help of netnsd/tables/answer_table.c. */
 #define MAX_ANSWER_ADDRESSES                                                                   \
 	48 /* one nftables rule compares them all, and its length is limited */
-#define MAX_FENCED_LINKS 256 /* as many as a pod can have devices */
-/* What netnsd/tables/fence_table.c drops for a link. */
-enum fence {
-	FENCE_NONE,
-	FENCE_FORWARDING,
-	FENCE_ALL, /* also packets for the addresses of eth0 */
-};
 struct udp_answers {
 	struct strlist addresses;
 	struct strmap
@@ -200,11 +193,6 @@ struct udp_answers {
 	struct strmap direct; /* address -> the peers whose answers have it without help */
 	struct rec_int
 		revision; /* in an allocation: of a pod's rows, the one with the highest has the valid `direct` */
-	struct rec_bool
-		is_due; /* in an allocation: netnsd has not confirmed these addresses yet */
-	/* In an allocation: enum fence. It is set once the link has got its sysctls. */
-	struct rec_int fence;
-	struct strlist not_forwarding, not_for_eth0; /* in a request: the links with a fence */
 };
 extern const struct rec_desc rec_udp_answers;
 
@@ -309,7 +297,7 @@ struct alloc_row {
 	struct rec_bool
 		is_probed; /* no host has answered for any of its addresses, and no pod has used them yet */
 	struct rec_bool
-		is_inspection_due; /* statd/upkeep/inspection.h: no inspection has passed yet */
+		is_inspection_due; /* statd/observer/inspection.h: no inspection has passed yet */
 	/* Set while it has PROBLEM_ALTERED. True if the pod cannot reach its network because of that. */
 	struct rec_bool is_cut_off;
 	struct rec_bool

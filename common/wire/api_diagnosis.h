@@ -2,8 +2,8 @@
 #pragma once
 
 /*
- * What is observed in a running pod: the records of device.inspect, netns.inspect, netns.ask and netns.look. The
- * method diagnose returns the first two, with the answers. They hold facts, and statctl makes the verdict. api_diagnosis.c describes the members.
+ * What is observed in a running pod: the records of device.read, netns.read and netns.ask. They hold facts, which
+ * statd/observer/judge.h judges. The method diagnose returns them with its verdict. api_diagnosis.c describes the members.
  */
 
 #include "common/wire/api_manager.h"
@@ -61,17 +61,18 @@ struct connection_ways {
 	struct rec_bool is_group, is_in_cluster, is_service;
 };
 
-/* --- netns.inspect ------------------------------------------------------------------------ */
+/* --- netns.read --------------------------------------------------------------------------- */
 
 struct netns_inspect {
 	struct netns_sysctl *sysctls;
-	struct netns_filter *filter;
-	struct netns_guard *guard;
-	struct udp_answers *answers;
-	struct netns_verify *kept;
 	const char *peer;
 	struct connection *connection;
 	struct connection_ways *ways;
+};
+struct netns_read {
+	struct pod_tables tables;
+	struct rec_bool counts_drops, counts_links;
+	struct netns_inspect *inspect;
 };
 
 enum fate { FATE_PASSES, FATE_UNCERTAIN, FATE_DROPPED };
@@ -85,7 +86,13 @@ struct firewall_verdict {
 	char *doubt;
 };
 enum listener { LISTENER_NONE, LISTENER_ELSEWHERE, LISTENER_BOUND, LISTENER_WILDCARD };
+struct table_index {
+	struct rec_int at;
+};
 struct netns_findings {
+	struct REC_LIST(struct table_index) missing;
+	struct drops *drops;
+	struct rec_int n_links;
 	struct differences differences;
 	char *unread_ruleset;
 	struct firewall_verdict *firewall;
@@ -126,54 +133,36 @@ struct netns_answers {
 /* Whether a packet that was sent still lacks its answer. */
 bool probe_awaits_answer(const struct netns_ask *request, const struct netns_answers *found);
 
-/* --- netns.look --------------------------------------------------------------------------- */
+/* --- device.read -------------------------------------------------------------------------- */
 
-/* One look of the watch (statd/upkeep/watch.h). */
-struct netns_look {
-	struct rec_int ifindex;
-	const char *if_name;
-	struct strlist addresses;
-	struct next_hops next_hops;
-	struct rec_int since_ms;
-	struct netns_verify *tables;
-};
-struct look_findings {
-	struct rec_bool is_up, has_carrier, is_port, has_xdp, can_ask;
-	struct rec_bool lacks_address, lacks_table, has_old_copy;
-	struct next_hops next_hops;
-};
-
-/* --- device.inspect ----------------------------------------------------------------------- */
-
-/* Reads a link in a running pod (statd/upkeep/inspection.h). */
-struct device_inspect {
+/* Reads a link in a running pod (statd/observer/observer.h). */
+struct device_read {
 	struct device_alloc *allocation;
-	const char *if_name;
+	const char *if_name, *mac;
 	struct rec_int confirmed_ms, failed_ms;
-	struct rec_bool is_last, has_silence, reads_children, has_new_mac;
+	struct rec_bool has_silence, reads_children, reads_macvlans;
 	const char *destination;
 	struct connection *connection;
 	struct device_attach *description;
-	const char *mac;
 };
 struct link_findings {
 	struct rec_bool is_up, has_carrier, is_bridged, is_stp_blocked, lacks_uplink, lacks_arp,
 		has_xdp;
 	struct rec_int mtu, ifindex;
-	struct strlist addresses;
+	struct strlist addresses, lost;
+	struct rec_bool is_port, lacks_address, has_old_copy, has_altered_port;
 	struct strmap rivals;
 	char *unasked, *router_unasked;
 	struct rec_int node_ifindex;
-	char *other_subnet, *router;
+	char *other_subnet, *router, *lost_hop;
 	struct rec_bool router_answers, router_answers_node;
 	struct next_hops next_hops;
 	struct rec_bool is_intercepted;
 	/* of the destination */
-	char *route_link, *route_gateway;
-	struct rec_bool route_is_own, next_hop_is_silent, is_node, is_local_pod;
+	struct rec_bool route_is_own, is_node, is_local_pod;
 	struct connection_ways *ways;
 	/* of the description */
-	struct rec_bool is_compared, is_changing;
+	struct rec_bool is_changing;
 	struct differences differences;
 	char *uncompared;
 	struct netns_findings *netns;

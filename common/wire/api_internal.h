@@ -38,21 +38,20 @@
 /* api_manager.c */
 extern const struct rec_desc rec_manager_hello, rec_manager_hello_result, rec_port_state,
 	rec_manager_record, rec_alloc_list, rec_restore_result, rec_device_result,
-	rec_device_free_result, rec_device_try_result, rec_name_list, rec_name_list_result, rec_device_appeared,
-	rec_device_probe, rec_device_probe_result, rec_device_attach, rec_device_attach_result,
-	rec_device_rdma, rec_device_verdict, rec_device_reclaim_result, rec_device_audit,
-	rec_device_audit_result, rec_device_survey, rec_device_survey_result, rec_device_ask,
-	rec_device_ask_result, rec_counters,
+	rec_device_free_result, rec_name_list, rec_name_list_result, rec_device_appeared,
+	rec_device_attach, rec_device_attach_result, rec_device_rdma, rec_device_verdict,
+	rec_device_reclaim_result, rec_device_audit, rec_device_audit_result, rec_device_survey,
+	rec_device_survey_result, rec_device_ask, rec_device_ask_result, rec_counters,
 	rec_device_count, rec_device_count_result;
 /* api_diagnosis.c */
-extern const struct rec_desc rec_connection, rec_device_inspect, rec_netns_inspect, rec_netns_ask, rec_netns_answers,
-	rec_netns_look, rec_look_findings;
+extern const struct rec_desc rec_connection, rec_device_read, rec_netns_read, rec_netns_ask,
+	rec_netns_answers;
 /* api_netns.c */
 extern const struct rec_desc rec_netns_socket, rec_netns_rdma, rec_netns_sysctl,
-	rec_netns_filter, rec_netns_guard, rec_netns_drops, rec_netns_verify;
+	rec_netns_apply, rec_netns_applied;
 /* api_address.c */
-extern const struct rec_desc rec_address_plugins, rec_address_plugins_result,
-	rec_address_keep, rec_address_device, rec_address_leased, rec_address_lost, rec_address_renewed;
+extern const struct rec_desc rec_address_plugins, rec_address_plugins_result, rec_address_keep,
+	rec_address_device, rec_address_leased, rec_address_lost, rec_address_renewed;
 /* api_front.c */
 extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_state,
 	rec_claim_ref, rec_claim_prepare_result, rec_claim_expected, rec_claim_changed,
@@ -62,5 +61,4 @@ extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_
 /* api_query.c */
 extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_event,
 	rec_status_result, rec_pools_result, rec_config_result, rec_history_result,
-	rec_monitors_result,
-	rec_diagnose_request, rec_traffic_result;
+	rec_monitors_result, rec_diagnose_request, rec_traffic_result;

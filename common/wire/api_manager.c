@@ -87,12 +87,6 @@ RECORD(rec_device_free_result, struct device_free_result, "freed device", NULL,
 	REC_STR(struct device_free_result, unfinished, "unfinished", REC_OPTIONAL, MAX_ERROR,
 		NULL, "what it waits for: repeat the call"));
 
-RECORD(rec_device_try_result, struct device_try_result, "tried device", NULL, "answer to try",
-	REC_BOOL(struct device_try_result, has_link, "hasLink", REC_OPTIONAL,
-		"whether the namespace has a stand-in for the device's link"),
-	REC_STR(struct device_try_result, untried, "untried", REC_OPTIONAL, MAX_ERROR, NULL,
-		"the settings that only the real device can refuse; only while a manager plans"));
-
 RECORD(rec_name_list, struct name_list, "names", NULL, "names to be checked in a namespace",
 	REC_STRLIST(struct name_list, names, "names", REC_REQUIRED, MAX_POD_DEVICES,
 		check_kernel_if_name, "interface names about to be used"),
@@ -111,7 +105,8 @@ RECORD(rec_device_appeared, struct device_appeared, "device", NULL,
 	REC_STR(struct device_appeared, name, "name", REC_REQUIRED, MAX_LABEL, check_dns_label,
 		"of the device"));
 
-RECORD(rec_device_probe, struct device_probe, "probe", NULL, "an interface, and what it needs",
+static RECORD(rec_device_probe, struct device_probe, "probe", NULL,
+	"an interface, and what it needs",
 	REC_STR(struct device_probe, if_name, "ifName", REC_REQUIRED, 0, check_kernel_if_name,
 		"interface in the pod"),
 	REC_BOOL(struct device_probe, ipv6, "ipv6", REC_OPTIONAL,
@@ -125,7 +120,7 @@ const char *const link_wait_names[] = {[LINK_WAIT_NOTHING] = "nothing",
 	[LINK_WAIT_ROUTER] = "router",
 	NULL};
 
-RECORD(rec_device_probe_result, struct device_probe_result, "probed device", NULL,
+static RECORD(rec_device_probe_result, struct device_probe_result, "probed device", NULL,
 	"answer to probe",
 	REC_ENUM(struct device_probe_result, waits_for, "waitsFor", REC_REQUIRED,
 		enum link_wait, link_wait_names,
@@ -140,14 +135,12 @@ static RECORD(rec_other_link, struct other_link, "link", NULL,
 	REC_SUB(struct other_link, config, "config", REC_REQUIRED, struct device_config,
 		&rec_device_config, "its parameters"));
 
-static RECORD(rec_lost_addresses, struct lost_addresses, "lost addresses", NULL,
-	"what a link in a running pod has lost of the addresses that netclaim has given it",
-	REC_STRLIST(struct lost_addresses, addresses, "ips", REC_OPTIONAL, MAX_LINK_ADDRESSES,
-		check_ip_prefix, "in a request: those that may be restored"),
-	REC_INT(struct lost_addresses, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
-		"of the link in the pod"),
-	REC_BOOL(struct lost_addresses, are_restored, "restored", REC_OPTIONAL,
-		"this call has restored them"));
+static const char *const attach_stage_names[] = {[ATTACH_ENTER] = "enter",
+	[ATTACH_DOWN] = "down",
+	[ATTACH_BRING_UP] = "up",
+	[ATTACH_UPDATE] = "running",
+	[ATTACH_PROBE] = "probe",
+	NULL};
 
 RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device and a sandbox",
 	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
@@ -157,8 +150,11 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 		"its name in the pod"),
 	REC_STR(struct device_attach, sandbox_id, "sandboxID", REC_REQUIRED, 0,
 		check_sandbox_id, "the pod's sandbox"),
-	REC_BOOL(struct device_attach, keep_down, "keepDown", REC_OPTIONAL,
-		"it is not brought up yet"),
+	REC_ENUM(struct device_attach, stage, "stage", REC_OPTIONAL, enum attach_stage,
+		attach_stage_names,
+		"enter and down: into the pod; up: a link that was kept down; running: what has changed; probe: only that"),
+	REC_BOOL(struct device_attach, is_trial, "trial", REC_OPTIONAL,
+		"checks a device of the inventory against the host, and sets up a stand-in for its link"),
 	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
 		"it was attached to this sandbox before"),
 	REC_BOOL(struct device_attach, is_repeated, "repeated", REC_OPTIONAL,
@@ -178,8 +174,6 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 		"spans of the nodes and the API server, which no link without RDMA takes from the pod's own interface"),
 	REC_BOOL(struct device_attach, lacks_services, "lacksServices", REC_OPTIONAL,
 		"the subnets of Services are not known yet, so no rule is removed"),
-	REC_BOOL(struct device_attach, in_place, "inPlace", REC_OPTIONAL,
-		"the link is neither created nor moved"),
 	REC_SUB(struct device_attach, change, "change", REC_OPTIONAL, struct link_change,
 		&rec_link_change, "what a link that is up already is to get"),
 	REC_RECS(struct device_attach, others, "others", REC_OPTIONAL, 0, struct other_link,
@@ -187,10 +181,18 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 	REC_SUB(struct device_attach, check, "check", REC_OPTIONAL, struct name_list,
 		&rec_name_list, "a device.check to do first"),
 	REC_SUB(struct device_attach, probe, "probe", REC_OPTIONAL, struct device_probe,
-		&rec_device_probe, "a device.probe to do afterwards"),
-	REC_SUB(struct device_attach, restore, "restore", REC_OPTIONAL, struct lost_addresses,
-		&rec_lost_addresses,
-		"look for lost addresses, and restore them if all are listed"));
+		&rec_device_probe,
+		"afterwards, returns what the link waits for, or announces its addresses"),
+	REC_STRLIST(struct device_attach, restore, "restore", REC_OPTIONAL, MAX_LINK_ADDRESSES,
+		check_ip_prefix,
+		"addresses that the link gets back, unless it has lost others, too"));
+
+static RECORD(rec_device_try_result, struct device_try_result, "tried device", NULL,
+	"answer to try",
+	REC_BOOL(struct device_try_result, has_link, "hasLink", REC_OPTIONAL,
+		"whether the namespace has a stand-in for the device's link"),
+	REC_STR(struct device_try_result, untried, "untried", REC_OPTIONAL, MAX_ERROR, NULL,
+		"the settings that only the real device can refuse; only while a manager plans"));
 
 RECORD(rec_device_attach_result, struct device_attach_result, "attached device", NULL,
 	"answer to attach",
@@ -216,7 +218,7 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 		NULL, "why the link lacks a part of the change"),
 	REC_SUB(struct device_attach_result, answers, "answers", REC_OPTIONAL,
 		struct udp_answers, &rec_udp_answers,
-		"what the link needs of netns.answers; unset: unchanged"),
+		"what the link needs of the pod's table for answers; unset: unchanged"),
 	REC_SUB(struct device_attach_result, probed, "probed", REC_OPTIONAL,
 		struct device_probe_result, &rec_device_probe_result,
 		"the answer to the request's probe"),
@@ -226,9 +228,10 @@ RECORD(rec_device_attach_result, struct device_attach_result, "attached device",
 		"the link is a port of a bridge in the pod"),
 	REC_BOOL(struct device_attach_result, is_note_harmless, "noteIsHarmless", REC_OPTIONAL,
 		"the note names nothing that the claim requires"),
-	REC_SUB(struct device_attach_result, lost, "lost", REC_OPTIONAL, struct lost_addresses,
-		&rec_lost_addresses,
-		"answer to restore; unset: none, or the pod has taken the link over"));
+	REC_BOOL(struct device_attach_result, has_restored, "restored", REC_OPTIONAL,
+		"the addresses of the request; unset: none was lost, or the pod has taken the link over"),
+	REC_SUB(struct device_attach_result, tried, "tried", REC_OPTIONAL,
+		struct device_try_result, &rec_device_try_result, "the result of a trial"));
 
 RECORD(rec_device_rdma, struct device_rdma, "RDMA device", NULL,
 	"an RDMA device and its interface",
@@ -263,6 +266,8 @@ RECORD(rec_device_verdict, struct device_verdict, "verdict", NULL, "answer to ve
 		"the node has changed since its last attach"),
 	REC_BOOL(struct device_verdict, is_ipv6_reset, "ipv6Reset", REC_OPTIONAL,
 		"the kernel resets the link's IPv6 sysctls after a small MTU, so statd must set them"),
+	REC_BOOL(struct device_verdict, has_new_path, "newPath", REC_OPTIONAL,
+		"a bond below its bridge has changed its member, so the link must be announced"),
 	REC_SUB(struct device_verdict, link, "link", REC_OPTIONAL, struct link_addresses,
 		&rec_link_addresses, "if it can get addresses from router advertisements"),
 	REC_SUB(struct device_verdict, port, "port", REC_OPTIONAL, struct port_state,
@@ -389,28 +394,3 @@ static RECORD(rec_device_traffic, struct device_traffic, "traffic", NULL,
 RECORD(rec_device_count_result, struct device_count_result, "counters", NULL, "answer to count",
 	REC_RECS(struct device_count_result, devices, "devices", REC_REQUIRED, DEVICE_COUNT_MAX,
 		struct device_traffic, &rec_device_traffic, "one each, in order"));
-
-enum attach_mode attach_mode(const struct device_attach *a)
-{
-	if (!a->in_place.v)
-		return ATTACH_ENTER;
-	return a->keep_down.v ? ATTACH_UPDATE : ATTACH_BRING_UP;
-}
-
-bool attach_keeps_down(const struct device_attach *a)
-{
-	return a->keep_down.v;
-}
-
-void attach_keep_down(struct device_attach *a)
-{
-	a->keep_down = (struct rec_bool){true, true};
-}
-
-struct device_attach attach_request(enum attach_mode mode)
-{
-	const bool in_place = mode != ATTACH_ENTER, keep_down = mode == ATTACH_UPDATE;
-
-	return (struct device_attach){
-		.in_place = {in_place, in_place}, .keep_down = {keep_down, keep_down}};
-}

@@ -97,12 +97,14 @@ struct other_link {
 	struct device_config *config;
 };
 
-/* The addresses that netclaim has given a link in a running pod, and that the link has lost. */
-struct lost_addresses {
-	struct strlist addresses; /* "10.0.0.2/24" */
-	/* only in an answer */
-	struct rec_int ifindex;
-	struct rec_bool are_restored;
+/* How far a call of device.attach takes a link. From ATTACH_BRING_UP on, the link is neither created nor moved, and the call
+ * fails with ERR_NOT_FOUND if the pod lacks it. */
+enum attach_stage {
+	ATTACH_ENTER, /* creates the link in the pod or moves it there, and brings it up */
+	ATTACH_DOWN, /* the same, but a new link stays down until it has its sysctls and tables */
+	ATTACH_BRING_UP, /* completes such a link */
+	ATTACH_UPDATE, /* gives a running pod's link what has changed; one that the pod has set down stays down */
+	ATTACH_PROBE, /* only answers the request's probe */
 };
 
 /* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
@@ -112,7 +114,9 @@ struct device_attach {
 	struct device_alloc *allocation;
 	const char *if_name; /* final name in the pod */
 	const char *sandbox_id;
-	struct rec_bool keep_down;      /* it is not to be up before its sysctls are set */
+	struct REC_ENUM_OF(enum attach_stage) stage;
+	struct rec_bool
+		is_trial; /* the device is not set up, and an empty namespace gets a stand-in for its link */
 	struct rec_bool may_be_there;   /* it was attached to this sandbox before */
 	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
 	struct rec_bool guess_pods;     /* they lack the subnet of the pods */
@@ -124,28 +128,21 @@ struct device_attach {
 	struct rec_bool is_repeated;
 	struct rec_bool
 		lacks_services; /* cluster_subnets is incomplete, so no rule is removed */
-	struct rec_bool
-		in_place; /* the link is neither created nor moved: ERR_NOT_FOUND if the pod lacks it */
 	struct link_change *change;
 	struct REC_LIST(struct other_link) others;
-	struct name_list *check; /* the request of a device.check to do first, or NULL */
-	struct device_probe
-		*probe; /* the request of a device.probe to do afterwards, or NULL */
-	/* Of an update. Unless it is NULL, the manager looks for lost addresses, and restores them if this lists them all. */
-	struct lost_addresses *restore;
+	struct name_list *check;    /* the request of a device.check to do first, or NULL */
+	struct device_probe *probe; /* to do afterwards, or NULL */
+	struct strlist
+		restore; /* addresses that an update restores, if the link has lost no others */
 };
-/* The wire has the mode as two flags, in_place and keep_down. Only these functions use them. */
-enum attach_mode {
-	ATTACH_ENTER, /* creates the link in the pod or moves it there, and brings it up unless it is kept down */
-	ATTACH_BRING_UP, /* completes a link that was kept down */
-	ATTACH_UPDATE, /* gives a running pod's link what has changed; one that the pod has set down stays down */
-};
-enum attach_mode attach_mode(const struct device_attach *a);
-bool attach_keeps_down(const struct device_attach *a);
-/* Changes the request so that the link stays down: ATTACH_BRING_UP becomes ATTACH_UPDATE. */
-void attach_keep_down(struct device_attach *a);
-/* Returns a request with nothing but the mode. */
-struct device_attach attach_request(enum attach_mode mode);
+static inline bool attach_enters(const struct device_attach *a)
+{
+	return a->stage.v <= ATTACH_DOWN;
+}
+static inline bool attach_keeps_down(const struct device_attach *a)
+{
+	return a->stage.v == ATTACH_DOWN || a->stage.v == ATTACH_UPDATE;
+}
 
 struct device_attach_result {
 	char *if_name;
@@ -167,10 +164,11 @@ struct device_attach_result {
 	char *outdated; /* why a link that was there lacks a part of the change; NULL: it has all */
 	struct device_probe_result *probed;
 	struct udp_answers *answers; /* NULL: unchanged */
-	struct lost_addresses *lost; /* NULL: none, or the pod uses the link in its own way */
+	struct rec_bool
+		has_restored; /* false: that has failed; unset: there was nothing to restore */
+	struct device_try_result *tried;
 };
 
-/* Try: takes the requests of an attach, for a device of the inventory that is not set up. */
 struct device_try_result {
 	struct rec_bool
 		has_link; /* the namespace has a stand-in now, under the name of the request */
@@ -289,8 +287,10 @@ struct device_verdict {
 	struct rec_bool
 		is_outdated; /* the manager's view differs from that of the allocation */
 	struct rec_bool is_ipv6_reset; /* the link needs an update with CHANGE_IPV6_RESET */
-	struct link_addresses *link;   /* of a link whose routers are watched; else NULL */
-	struct port_state *port;       /* NULL: it was not compared */
+	struct rec_bool
+		has_new_path; /* the node reaches the link's LAN by another port than before */
+	struct link_addresses *link; /* of a link whose routers are watched; else NULL */
+	struct port_state *port;     /* NULL: it was not compared */
 };
 
 /* Reclaim: the sandbox that held the device has ended, and no process has a descriptor of its namespace. */

@@ -53,32 +53,32 @@ const char *const drop_cause_names[] = {
 	NULL,
 };
 
-#define LINK_NAME(s, member, name, flags, doc)                                                 \
-	REC_STR(s, member, name, flags, MAX_IF_NAME, check_kernel_if_name, doc)
+/* --- tables ------------------------------------------------------------------------------- */
 
-#define UNBRIDGED(type_)                                                                                 \
-	REC_INT(type_, unbridged, "unbridgedIfIndex", REC_OPTIONAL, 0, INT32_MAX,                        \
-		"the link that must carry no frames of a bridge in the pod; 0: none; unset: no change"), \
-		REC_STR(type_, guest_mac, "guestMAC", REC_OPTIONAL, 0, check_mac,                        \
-			"that link does carry the frames that come from this address, and all that arrive")
+static RECORD(rec_bridged, struct netns_bridged, "bridged frames", NULL,
+	"a link that must carry no frames of a bridge in the pod",
+	REC_INT(struct netns_bridged, ifindex, "ifIndex", REC_REQUIRED, 1, INT32_MAX,
+		"of the link"),
+	REC_STR(struct netns_bridged, guest_mac, "guestMAC", REC_OPTIONAL, 0, check_mac,
+		"the link does carry the frames that come from this address, and all that arrive"));
 
-RECORD(rec_netns_filter, struct netns_filter, "filter", NULL,
+static RECORD(rec_filter, struct netns_filter, "filter", NULL,
 	"the connections that a device allows",
-	LINK_NAME(struct netns_filter, name, "name", REC_REQUIRED, "of the device's own link"),
 	REC_STRLIST(struct netns_filter, links, "links", REC_REQUIRED, BOND_MAX_MEMBERS + 1,
 		check_kernel_if_name,
-		"whose packets are filtered: that link, or a bond and its members"),
+		"whose packets are filtered: the device's link, or a bond and its members"),
 	REC_STRLIST(struct netns_filter, addresses, "addresses", REC_OPTIONAL,
 		2 * MAX_LINK_ADDRESSES, NULL,
 		"its own: ingress holds for them on the pod's other links, too"),
 	REC_RECS(struct netns_filter, filters, "filters", REC_OPTIONAL, NETNS_MAX_FILTERS,
 		struct packet_filter, &rec_packet_filter,
-		"a connection must pass all of them; unset: the device has no filter"),
-	UNBRIDGED(struct netns_filter));
+		"a connection must pass all of them"));
 
-RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send",
-	LINK_NAME(struct netns_guard, if_name, "ifName", REC_REQUIRED,
-		"of the link, or of a bond"),
+static RECORD(rec_guard, struct netns_guard, "guard", NULL, "what a link or a bond may send",
+	REC_INT(struct netns_guard, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
+		"of the link; unset: it is found by its name"),
+	REC_BOOL(struct netns_guard, is_new, "new", REC_OPTIONAL,
+		"the link has just entered the pod, so the table is written in any case"),
 	REC_BOOL(struct netns_guard, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
 		"it sends only from its own addresses"),
 	REC_STRLIST(struct netns_guard, addresses, "addresses", REC_OPTIONAL, NETNS_MAX_SOURCES,
@@ -88,29 +88,86 @@ RECORD(rec_netns_guard, struct netns_guard, "guard", NULL, "what a link may send
 	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,
 		"bits per second; unset: no limit"),
 	REC_STR(struct netns_guard, only_mac, "onlyMAC", REC_OPTIONAL, 0, check_mac,
-		"antiSpoofing checks nothing but that a frame has this source"),
-	UNBRIDGED(struct netns_guard));
+		"antiSpoofing checks nothing but that a frame has this source"));
 
-RECORD(rec_netns_drops, struct netns_drops, "tables", NULL, "whose drops are wanted",
-	LINK_NAME(
-		struct netns_drops, filter, "filter", REC_OPTIONAL, "name, as in netns.filter"),
-	LINK_NAME(
-		struct netns_drops, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"));
+static RECORD(rec_fence, struct netns_fence, "fence", NULL,
+	"what keeps a pod from being a router",
+	REC_STRLIST(struct netns_fence, not_forwarding, "notForwarding", REC_OPTIONAL,
+		MAX_FENCED_LINKS, check_kernel_if_name, "links that forward nothing"),
+	REC_STRLIST(struct netns_fence, not_for_eth0, "notForEth0", REC_OPTIONAL,
+		MAX_FENCED_LINKS, check_kernel_if_name,
+		"links that take nothing for the addresses of eth0"));
 
-RECORD(rec_netns_count, struct netns_count, "interfaces", NULL, "of other programs",
-	REC_INT(struct netns_count, links, "links", REC_REQUIRED, 0, MAX_ANY_INT,
-		"their number, with the pod's first interface"));
+static const char *const pod_table_kind_names[] = {[POD_TABLE_BRIDGED] = "bridged",
+	[POD_TABLE_FILTER] = "filter",
+	[POD_TABLE_GUARD] = "guard",
+	[POD_TABLE_ANSWERS] = "answers",
+	[POD_TABLE_FENCE] = "fence",
+	NULL};
 
-RECORD(rec_netns_verify, struct netns_verify, "expected tables", NULL,
-	"that netclaim has set in a pod",
-	LINK_NAME(struct netns_verify, filter, "filter", REC_OPTIONAL,
-		"name, as in netns.filter"),
-	LINK_NAME(
-		struct netns_verify, guard, "guard", REC_OPTIONAL, "ifName, as in netns.guard"),
-	REC_BOOL(struct netns_verify, answers, "answers", REC_OPTIONAL,
-		"the table of netns.answers"),
-	REC_BOOL(struct netns_verify, fence, "fence", REC_OPTIONAL,
-		"the table for notForwarding of netns.answers"));
+[[nodiscard]] static int check_pod_table(const void *rec, struct err *err)
+{
+	const struct pod_table *t = rec;
+	const void *const members[] = {t->bridged, t->filter, t->guard, t->answers, t->fence};
+
+	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)
+		if (members[kind] && kind != t->kind.v)
+			return err_field(err, "%s: is for another kind of table",
+				pod_table_kind_names[kind]);
+	if ((t->kind.v < POD_TABLE_ANSWERS) != (t->link != NULL))
+		return err_field(
+			err, "link: %s", t->link ? "is not for this kind" : "is missing");
+	return 0;
+}
+
+#define RULES(member, type, desc)                                                              \
+	REC_SUB(struct pod_table, member, #member, REC_OPTIONAL, type, &desc, "its rules")
+
+RECORD(rec_pod_table, struct pod_table, "table", check_pod_table,
+	"one of netclaim's nftables tables; it is absent if it has no rules and is not kept",
+	REC_ENUM(struct pod_table, kind, "kind", REC_REQUIRED, enum pod_table_kind,
+		pod_table_kind_names, "names the field with its rules"),
+	REC_STR(struct pod_table, link, "link", REC_OPTIONAL, MAX_IF_NAME, check_kernel_if_name,
+		"whose name the table has; answers and fence are for the whole pod"),
+	REC_BOOL(struct pod_table, is_kept, "kept", REC_OPTIONAL,
+		"its rules are unknown, and stay as they are"),
+	RULES(bridged, struct netns_bridged, rec_bridged),
+	RULES(filter, struct netns_filter, rec_filter),
+	RULES(guard, struct netns_guard, rec_guard),
+	RULES(answers, struct udp_answers, rec_udp_answers),
+	RULES(fence, struct netns_fence, rec_fence));
+
+RECORD(rec_netns_apply, struct netns_apply, "description", NULL,
+	"what a pod is to have for one link",
+	REC_SUB(struct netns_apply, sysctls, "sysctls", REC_OPTIONAL, struct netns_sysctl,
+		&rec_netns_sysctl, "written first"),
+	REC_RECS(struct netns_apply, tables, "tables", REC_OPTIONAL, POD_TABLE_MAX,
+		struct pod_table, &rec_pod_table,
+		"each is written unless the pod has its digest"));
+
+static RECORD(rec_part_applied, struct part_applied, "outcome", NULL,
+	"of one part of a description",
+	REC_STR(struct part_applied, code, "code", REC_OPTIONAL, MAX_WORD, NULL,
+		"of the error; unset: the part is in force"),
+	REC_STR(struct part_applied, message, "message", REC_OPTIONAL, MAX_ERROR, NULL,
+		"of the error"),
+	REC_BOOL(struct part_applied, is_missing, "missing", REC_OPTIONAL,
+		"the pod lacks the table that was to be kept"));
+
+RECORD(rec_netns_applied, struct netns_applied, "outcomes", NULL,
+	"a failure stops no other part",
+	REC_SUB(struct netns_applied, sysctls, "sysctls", REC_OPTIONAL, struct part_applied,
+		&rec_part_applied, "unset: they are written"),
+	REC_RECS(struct netns_applied, tables, "tables", REC_OPTIONAL, POD_TABLE_MAX,
+		struct part_applied, &rec_part_applied, "one each, in order"));
+
+struct err *part_error(const struct part_applied *part, struct err *to)
+{
+	if (!part || !part->code)
+		return NULL;
+	(void)err_set(to, err_kind_parse(part->code), "%s", part->message ? part->message : "");
+	return to;
+}
 
 #define DROPS(cause, name, doc)                                                                \
 	REC_INT(struct drops, v[cause], name, REC_OPTIONAL, 0, MAX_ANY_INT, doc)

@@ -31,41 +31,78 @@ struct netns_sysctl {
 
 #define NETNS_MAX_SOURCES 512 /* of a link, its proxies and its siblings */
 #define NETNS_MAX_FILTERS 2   /* of a pool and a claim */
+#define MAX_FENCED_LINKS  256 /* as many as a pod can have devices */
+/* The link with this index carries no frames of a bridge in the pod. */
+struct netns_bridged {
+	struct rec_int ifindex;
+	char *guest_mac; /* unless NULL, the link only refuses to send such frames from other MAC addresses */
+};
 struct netns_filter {
-	const char *name;     /* of the device's own link */
-	struct strlist links; /* that link, or a bond and its members */
+	struct strlist links; /* the device's own link, or a bond and its members */
 	struct strlist
 		addresses; /* its own: ingress holds for them on the pod's other links, too */
 	struct REC_LIST(struct packet_filter) filters;
-	struct rec_int
-		unbridged; /* index of a link that must carry no frames of a bridge; 0: none; unset: no change */
-	const char *
-		guest_mac; /* unless NULL, that link only refuses to send bridged frames from other MAC addresses */
 };
+/* That of a bond includes the members. */
 struct netns_guard {
-	const char *if_name; /* of a bond it includes the members */
+	struct rec_int ifindex; /* unset: the link is found by its name */
+	struct rec_bool
+		is_new; /* the kernel may have removed the chains with an earlier link */
 	struct rec_bool anti_spoofing;
 	struct strlist addresses; /* beside the link's link-local and SLAAC addresses */
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
-	const char *only_mac;     /* anti_spoofing checks only this source; or NULL */
-	struct rec_int unbridged; /* this and guest_mac are as in struct netns_filter */
-	const char *guest_mac;
+	char *only_mac; /* anti_spoofing checks only this source; or NULL */
 };
-struct netns_drops {
-	const char *filter,
-		*guard; /* name and if_name of the above; NULL: that table is not read */
-};
-struct netns_verify {
-	const char *filter, *guard; /* as above */
-	struct rec_bool answers, fence;
+struct netns_fence {
+	struct strlist not_forwarding, not_for_eth0; /* links */
 };
 
-struct netns_count {
-	struct rec_int
-		links; /* without netclaim's, and those that the kernel puts into each namespace */
+/* In the order in which they are set. The last two are for the whole pod, and have no link. */
+enum pod_table_kind {
+	POD_TABLE_BRIDGED,
+	POD_TABLE_FILTER,
+	POD_TABLE_GUARD,
+	POD_TABLE_ANSWERS,
+	POD_TABLE_FENCE,
+	POD_TABLE_MAX
 };
-extern const struct rec_desc rec_netns_count;
+/* One of netclaim's nftables tables in a pod. Without the member of its kind it is absent, unless it is kept. */
+struct pod_table {
+	struct REC_ENUM_OF(enum pod_table_kind) kind;
+	char *link;
+	struct rec_bool is_kept; /* its rules are unknown, and stay as they are */
+	struct netns_bridged *bridged;
+	struct netns_filter *filter;
+	struct netns_guard *guard;
+	struct udp_answers *answers;
+	struct netns_fence *fence;
+};
+extern const struct rec_desc rec_pod_table;
+struct pod_tables {
+	struct pod_table *v;
+	size_t n;
+};
+static inline bool pod_table_has_rules(const struct pod_table *t)
+{
+	return t->bridged || t->filter || t->guard || t->answers || t->fence;
+}
+
+struct netns_apply {
+	struct netns_sysctl *sysctls;
+	struct pod_tables tables;
+};
+/* How one part of netns.apply has ended. */
+struct part_applied {
+	char *code, *message;       /* of the error; NULL: there was none */
+	struct rec_bool is_missing; /* a table that is kept */
+};
+struct netns_applied {
+	struct part_applied *sysctls;
+	struct REC_LIST(struct part_applied) tables; /* one each, in order */
+};
+/* Returns `to`, or NULL if the part has not failed. part may be NULL. */
+struct err *part_error(const struct part_applied *part, struct err *to);
 
 enum drop_cause {
 	DROP_INGRESS,

@@ -282,7 +282,7 @@ static void listen_until(struct asking *k, uint64_t end_ms, struct nl *nl)
 		err);
 }
 
-void ask_start(struct inquiries *all, struct rpc_call *call, unsigned max_running, int netns_fd,
+void ask_start(struct inquiries *all, struct rpc_call *call, int netns_fd,
 	const struct netns_ask *request, int packet_list_fd)
 {
 	struct asking asking = {.request = request,
@@ -290,7 +290,7 @@ void ask_start(struct inquiries *all, struct rpc_call *call, unsigned max_runnin
 		.packet_list_fd = packet_list_fd,
 		.sockets = {{.fd = -1}, {.fd = -1}, {.fd = -1}}};
 
-	inquiry_start(all, call, max_running,
+	inquiry_start(all, call,
 		&(struct inquiry_order){.netns_fd = netns_fd,
 			.job = ask,
 			.ctx = &(struct asking *){&asking},

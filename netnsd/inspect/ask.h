@@ -12,5 +12,5 @@
 #include "netnsd/kernel/inquiry.h"
 
 /* packet_list_fd is as in pod_has_stack(). */
-void ask_start(struct inquiries *all, struct rpc_call *call, unsigned max_running, int netns_fd,
+void ask_start(struct inquiries *all, struct rpc_call *call, int netns_fd,
 	const struct netns_ask *request, int packet_list_fd);

@@ -42,18 +42,22 @@ struct review {
 	return n > 0 ? err_set(err, ERR_INVALID, "the table differs") : 0;
 }
 
-/* The jobs that set the tables also describe them. */
-static void compare_table(const struct ruleset *present, inquiry_job *job, const void *request,
-	struct netns_findings *to)
+/* The functions that set the tables also describe them. */
+static void compare_table(
+	const struct ruleset *present, const struct pod_table *t, struct netns_findings *to)
 {
 	struct review review = {.present = present};
+	char name[NFT_NAME_SIZE];
+	const struct object_name id = pod_table_id(t, name);
 	struct err err;
 	int rc;
 
-	if (!request)
+	if (!pod_table_has_rules(t)) {
+		(void)ruleset_expect_table(present, &id, &to->differences);
 		return;
+	}
 	nft_divert_commits(review_transaction, &review);
-	rc = job(request, NULL, &err);
+	rc = pod_table_set(t, &err);
 	if (rc < 0 && review.found.n == 0)
 		str_replace(&to->unread_ruleset, err.message);
 	LIST_FOR_EACH (const struct difference, difference, &review.found) {
@@ -64,35 +68,6 @@ static void compare_table(const struct ruleset *present, inquiry_job *job, const
 	free(review.found.v);
 }
 
-static void expect_kept_table(
-	const struct ruleset *present, uint8_t family, const char *link, struct differences *to)
-{
-	cleanup_free char *name = link ? xasprintf("netclaim-%s", link) : NULL;
-
-	if (name)
-		(void)ruleset_expect_table(
-			present, &(struct object_name){family, name, name}, to);
-}
-
-static void compare_tables(
-	const struct ruleset *present, const struct netns_inspect *r, struct netns_findings *to)
-{
-	compare_table(present, filter_table_set, r->filter, to);
-	compare_table(present, guard_table_set, r->guard, to);
-	compare_table(present, answer_table_set, r->answers, to);
-	compare_table(present, fence_table_set, r->answers, to);
-	if (!r->kept)
-		return;
-	expect_kept_table(present, NFPROTO_INET, r->kept->filter, &to->differences);
-	expect_kept_table(present, NFPROTO_NETDEV, r->kept->guard, &to->differences);
-	expect_kept_table(
-		present, NFPROTO_INET, r->kept->fence.v ? FENCE_TABLE : NULL, &to->differences);
-	if (r->kept->answers.v)
-		(void)ruleset_expect_table(present,
-			&(struct object_name){NFPROTO_INET, "netclaim", "netclaim"},
-			&to->differences);
-}
-
 /* Expired keys count until the kernel removes them, but a listing leaves them out. */
 static void find_full_sets(const struct ruleset *present, const struct udp_answers *answers,
 	struct netns_findings *to)
@@ -100,7 +75,7 @@ static void find_full_sets(const struct ruleset *present, const struct udp_answe
 	LIST_FOR_EACH (const struct ruleset_set, set, &present->sets) {
 		bool is_called = false;
 
-		if (set->id.family != NFPROTO_INET || !str_equal(set->id.table, "netclaim") ||
+		if (set->id.family != NFPROTO_INET || !str_equal(set->id.table, ANSWER_TABLE) ||
 			query_set_size(set) < NFT_MAX_FLOWS - NFT_MAX_FLOWS / 16)
 			continue;
 		for (size_t i = 0; i < answers->addresses.n && !is_called; i++) {
@@ -222,8 +197,9 @@ static bool has_packets(const struct netns_inspect *r)
 /* --- all ---------------------------------------------------------------------------------- */
 
 [[nodiscard]] static int inspect_nftables(
-	const struct netns_inspect *r, struct netns_findings *to, struct err *err)
+	const struct netns_read *read, struct netns_findings *to, struct err *err)
 {
+	const struct netns_inspect *r = read->inspect;
 	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, err);
 	cleanup_ruleset struct ruleset present = {};
 	cleanup_free bool *filled = NULL;
@@ -231,9 +207,11 @@ static bool has_packets(const struct netns_inspect *r)
 
 	if (fd < 0 ? err->sys != EPROTONOSUPPORT : query_ruleset(fd, &present, err) < 0)
 		return -1;
-	compare_tables(&present, r, to);
-	if (r->answers)
-		find_full_sets(&present, r->answers, to);
+	LIST_FOR_EACH (const struct pod_table, t, &read->tables) {
+		compare_table(&present, t, to);
+		if (t->answers)
+			find_full_sets(&present, t->answers, to);
+	}
 	find_own_chains(&present, to);
 	if (!has_packets(r))
 		return 0;
@@ -246,14 +224,14 @@ static bool has_packets(const struct netns_inspect *r)
 int pod_inspect(const void *ctx, void *result, struct err *err UNUSED)
 {
 	const struct pod_inspection *k = ctx;
-	const struct netns_inspect *r = k->request;
+	const struct netns_inspect *r = k->request->inspect;
 	struct netns_findings *to = result;
 	struct err why;
 	char byte;
 
 	if (r->sysctls)
 		sysctls_compare(k->sysctl_dir_fd, r->sysctls, &to->differences);
-	if (inspect_nftables(r, to, &why) < 0)
+	if (inspect_nftables(k->request, to, &why) < 0)
 		str_replace(&to->unread_ruleset, why.message);
 	if (to->unread_ruleset)
 		str_sanitize(to->unread_ruleset);

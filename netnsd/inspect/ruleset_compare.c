@@ -86,10 +86,10 @@ static void compare_chain(
 
 static const char *purpose_of(const char *table)
 {
-	if (str_equal(table, "netclaim"))
+	if (str_equal(table, ANSWER_TABLE))
 		return "gives UDP answers the right source, and keeps answers out of a VPN's tunnel";
-	return str_equal(table, "netclaim-" FENCE_TABLE) ? "keeps the pod from being a router"
-							 : "filters the interface's packets";
+	return str_equal(table, FENCE_TABLE) ? "keeps the pod from being a router"
+					     : "filters the interface's packets";
 }
 
 bool ruleset_expect_table(

@@ -36,7 +36,7 @@ struct inquiry {
 	uv_poll_t poll;
 	uv_timer_t deadline;
 	pid_t pid;
-	int fd;
+	int fd, result_fd;
 };
 
 static const struct api_method_info *method_of(const struct rpc_call *call)
@@ -194,7 +194,7 @@ void inquiry_reap(void)
 }
 
 /* The kill cannot hit another process: a child whose socket is still open has not exited, so its ID is not in use again. */
-static void reply_or_kill(struct rpc_call *call, pid_t pid, int fd)
+static void reply_or_kill(struct rpc_call *call, pid_t pid, int fd, const int *result_fd)
 {
 	const struct api_method_info *method = method_of(call);
 	cleanup_free void *result = xcalloc(1, method->result->size);
@@ -210,7 +210,7 @@ static void reply_or_kill(struct rpc_call *call, pid_t pid, int fd)
 			method->deadline_ms - REPLY_MS);
 	}
 	if (rc == 0)
-		rpc_reply(call, result, NULL);
+		rpc_reply(call, result, result_fd);
 	else
 		rpc_reply_err(call, &err);
 	rec_fini(method->result, result);
@@ -231,7 +231,7 @@ void inquiry_run(struct rpc_call *call, const struct inquiry_order *order)
 		if (poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, (int)(end_ms - now)) >
 			0)
 			break;
-	reply_or_kill(call, pid, fd);
+	reply_or_kill(call, pid, fd, NULL);
 }
 
 /* --- beside other calls ------------------------------------------------------------------- */
@@ -251,8 +251,9 @@ static void on_poll_closed(uv_handle_t *poll)
 
 static void inquiry_end(struct inquiry *q)
 {
-	q->all->n_running[rpc_call_method(q->call)]--;
-	reply_or_kill(q->call, q->pid, q->fd);
+	q->all->n_running--;
+	reply_or_kill(q->call, q->pid, q->fd, &q->result_fd);
+	close_fd(&q->result_fd);
 	(void)uv_timer_stop(&q->deadline);
 	uv_close((uv_handle_t *)&q->poll, on_poll_closed);
 }
@@ -267,25 +268,25 @@ static void on_deadline(uv_timer_t *deadline)
 	inquiry_end(deadline->data);
 }
 
-void inquiry_start(struct inquiries *all, struct rpc_call *call, unsigned max_running,
-	const struct inquiry_order *order)
+void inquiry_start(
+	struct inquiries *all, struct rpc_call *call, const struct inquiry_order *order)
 {
-	const enum api_method method = rpc_call_method(call);
 	struct inquiry *q;
 	struct err err;
 	int fd = -1;
-	const pid_t pid = all->n_running[method] < max_running
+	const pid_t pid = all->n_running < all->max_running
 				  ? start_child(call, order, &fd, &err)
 				  : err_set(&err, ERR_BUSY,
 					    "netnsd checks %u other interfaces at the moment",
-					    max_running);
+					    all->max_running);
 
 	if (pid < 0) {
 		rpc_reply_err(call, &err);
 		return;
 	}
-	all->n_running[method]++;
-	q = NEW(struct inquiry, .all = all, .call = call, .pid = pid, .fd = fd);
+	all->n_running++;
+	q = NEW(struct inquiry, .all = all, .call = call, .pid = pid, .fd = fd,
+		.result_fd = order->result_fd ? take_fd(order->result_fd) : -1);
 	(void)uv_poll_init(all->loop, &q->poll, fd);
 	(void)uv_timer_init(all->loop, &q->deadline);
 	q->poll.data = q->deadline.data = q;

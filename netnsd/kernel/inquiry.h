@@ -8,9 +8,10 @@
 
 #include "common/wire/rpc.h"
 
+/* The children for one kind of calls. */
 struct inquiries {
 	uv_loop_t *loop;
-	unsigned n_running[API_METHOD_MAX];
+	unsigned n_running, max_running;
 };
 
 /* Runs in the child. result is of the method's type, and zeroed. */
@@ -24,15 +25,16 @@ struct inquiry_order {
 	const void *ctx;
 	int fds[INQUIRY_MAX_FDS]; /* that the job needs; 0 or -1: none */
 	bool is_unprivileged;     /* the job does not need CAP_NET_ADMIN */
+	int *result_fd; /* that the answer carries, and which is taken; NULL: the method has none */
 	/* Opens sockets that need more capabilities, and reads nothing. It is called in the node's namespace, and then inside.
 	 * May be NULL. */
 	void (*open)(const void *ctx, bool is_inside);
 };
 
 /* For a call that only observes: netnsd serves other calls until the job has answered this one. The call is refused if
- * max_running calls of its method are under way. */
-void inquiry_start(struct inquiries *all, struct rpc_call *call, unsigned max_running,
-	const struct inquiry_order *order);
+ * too many are under way. */
+void inquiry_start(
+	struct inquiries *all, struct rpc_call *call, const struct inquiry_order *order);
 /* For a change: blocks until the call is answered, so that changes are made in the order of their calls. */
 void inquiry_run(struct rpc_call *call, const struct inquiry_order *order);
 /* For a job that no longer needs CAP_NET_ADMIN. */

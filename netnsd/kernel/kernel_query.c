@@ -59,13 +59,14 @@ static struct nl_msg *nft_request(int type, int flags, uint8_t family)
 		&(struct nfgenmsg){.nfgen_family = family}, sizeof(struct nfgenmsg));
 }
 
-int query_ruleset(int fd, struct ruleset *ret, struct err *err)
+[[nodiscard]] static int read_objects(
+	int fd, size_t n_types, struct ruleset *ret, struct err *err)
 {
 	static const int types[] = {
 		NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETSET, NFT_MSG_GETRULE};
 	int rc = 0;
 
-	for (size_t i = 0; rc == 0 && i < ARRAY_SIZE(types); i++)
+	for (size_t i = 0; rc == 0 && i < MIN(n_types, ARRAY_SIZE(types)); i++)
 		rc = exchange(fd, nft_request(types[i], NLM_F_DUMP, NFPROTO_UNSPEC),
 			RULESET_MAX_BYTES, &ret->messages);
 	if (rc == -EMSGSIZE)
@@ -77,6 +78,19 @@ int query_ruleset(int fd, struct ruleset *ret, struct err *err)
 	if (rc < 0 && rc != -EINVAL) /* nfnetlink does not know the subsystem */
 		return err_errno(err, -rc, "reading the pod's rules");
 	return ruleset_index(ret, err);
+}
+
+int query_ruleset(int fd, struct ruleset *ret, struct err *err)
+{
+	return read_objects(fd, SIZE_MAX, ret, err);
+}
+
+/* The socket stays open: closing it waits until the kernel has freed what the last transaction has replaced. */
+int query_chains(struct ruleset *ret, struct err *err)
+{
+	const int fd = netlink_open(NETLINK_NETFILTER, err);
+
+	return fd < 0 ? -1 : read_objects(fd, 2, ret, err);
 }
 
 /* Takes the request. A dump may be left unfinished, so it gets a socket of its own. */
@@ -103,36 +117,52 @@ bool query_set_names(uint16_t family, const char *table, struct strlist *to)
 	return true;
 }
 
-/* The kernel selects only the rules by their table. */
-bool query_table_is_flushed(uint16_t family, const char *table, bool only_hooks)
+/* Adds the names of the table's chains that have a rule. false: they cannot be read. */
+static bool list_filled_chains(const struct object_name *id, struct strlist *to)
 {
-	static const int types[] = {NFT_MSG_GETTABLE, NFT_MSG_GETCHAIN, NFT_MSG_GETRULE};
-	const struct object_name id = {(uint8_t)family, table, table};
-	cleanup_ruleset struct ruleset found = {};
-	const struct ruleset_table *own;
-	bool has_chain = false;
-	struct err err;
-	cleanup_close int fd = netlink_open(NETLINK_NETFILTER, &err);
+	struct nl_msg *request = nft_request(NFT_MSG_GETRULE, NLM_F_DUMP, id->family);
+	cleanup_buf struct buf rules = BUF_INIT;
+	int left;
 
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++) {
-		struct nl_msg *request = nft_request(types[i], NLM_F_DUMP, id.family);
-
-		if (types[i] == NFT_MSG_GETRULE)
-			nl_put_text(request, NFTA_RULE_TABLE, table, NFT_NAME_MAXLEN);
-		if (exchange(fd, request, OWN_TABLE_MAX_BYTES, &found.messages) < 0)
-			return false;
-	}
-	if (ruleset_index(&found, &err) < 0)
+	nl_put_text(request, NFTA_RULE_TABLE, id->table, NFT_NAME_MAXLEN);
+	if (dump_alone(request, OWN_TABLE_MAX_BYTES, &rules) < 0)
 		return false;
-	own = ruleset_table(&found, &id);
-	LIST_FOR_EACH (const struct chain, chain, &found.chains) {
-		if (!str_equal(chain->id.table, table))
+	left = (int)rules.len;
+	for (struct nlmsghdr *m = (void *)rules.data; left > 0 && nlmsg_ok(m, left);
+		m = nlmsg_next(m, &left))
+		if (NFNL_MSG_TYPE(m->nlmsg_type) == NFT_MSG_NEWRULE &&
+			nlmsg_valid_hdr(m, sizeof(struct nfgenmsg)))
+			strlist_add_once(
+				to, attr_text(nlmsg_find_attr(
+					    m, sizeof(struct nfgenmsg), NFTA_RULE_CHAIN)));
+	return true;
+}
+
+struct own_table query_own_table(
+	const struct ruleset *chains, const struct object_name *id, bool is_full)
+{
+	const struct ruleset_table *table = ruleset_table(chains, id);
+	cleanup_strlist struct strlist filled = {};
+	const bool has_rules = table && list_filled_chains(id, &filled);
+	struct own_table found = {.is_flushed = !table || table->is_dormant};
+	bool has_chain = false, has_filled_digest = false;
+
+	LIST_FOR_EACH (const struct chain, chain, &chains->chains) {
+		const bool is_filled = !has_rules || strlist_has(&filled, chain->id.name);
+
+		if (chain->id.family != id->family || !str_equal(chain->id.table, id->table))
 			continue;
-		if (chain->rules.n == 0 && (chain->hook || !only_hooks))
-			return true;
 		has_chain = true;
+		if (!str_has_prefix(chain->id.name, DIGEST_CHAIN)) {
+			found.is_flushed |= (is_full || chain->hook) && !is_filled;
+		} else if (!has_filled_digest) { /* an update may have left an empty one */
+			(void)snprintf(
+				found.digest, sizeof(found.digest), "%s", chain->id.name);
+			has_filled_digest = is_filled;
+		}
 	}
-	return !has_chain || !own || own->is_dormant;
+	found.is_flushed |= !has_chain || (*found.digest && !has_filled_digest);
+	return found;
 }
 
 static struct nl_msg *element_request(const struct object_name *set, int flags)

@@ -12,9 +12,16 @@
 set_lookup_fn query_set;
 /* Adds the names of a table's sets. false: they cannot be read. */
 bool query_set_names(uint16_t family, const char *table, struct strlist *to);
-/* Whether a table is dormant, has no chain, or has a chain without rules. With only_hooks, only base chains need rules. false if
- * that cannot be read. */
-bool query_table_is_flushed(uint16_t family, const char *table, bool only_hooks);
+/* As query_ruleset(), but only the tables and chains. */
+[[nodiscard]] int query_chains(struct ruleset *ret, struct err *err);
+#define DIGEST_CHAIN "digest-" /* and 16 hex digits: netnsd/tables/nft.h */
+struct own_table {
+	bool is_flushed; /* it is missing or dormant, has no chain, or has a chain without its rules */
+	char digest[sizeof(DIGEST_CHAIN) + 16]; /* the name of that chain; "": it has none */
+};
+/* chains: of query_chains(). Without is_full, only base chains and that of the digest need rules. */
+struct own_table query_own_table(
+	const struct ruleset *chains, const struct object_name *id, bool is_full);
 /* The number of keys. An older kernel does not report it. Then all keys are read, which can take seconds on a busy node. */
 size_t query_set_size(const struct ruleset_set *set);
 

@@ -175,10 +175,9 @@ static bool equal_trimmed(const char *a, const char *b)
 	return write_setting(job, job->sysctls->if_name, s, err);
 }
 
-int sysctls_write(const void *ctx, void *result UNUSED, struct err *err)
+int sysctls_write(const struct sysctl_job *job, struct err *err)
 {
 	const struct sysctl_setting forwarding = {{SYSCTL_IPV6, true}, "forwarding", "0", {}};
-	const struct sysctl_job *job = ctx;
 
 	if (job->sysctls->stops_ipv6_forwarding.v &&
 		write_setting(job, "all", &forwarding, err) < 0 && err->sys != ENOENT)

@@ -26,7 +26,7 @@
 #include "netnsd/tables/answer_marks.h"
 #include "netnsd/tables/tables.h"
 
-#define CORRECTED ANSWER_TABLE_CHAIN
+#define CORRECTED "corrected"
 
 enum sockets { WILDCARD_SOCKETS, ALL_SOCKETS };
 
@@ -173,7 +173,6 @@ static void add_rules(struct answer_rules *r, const struct strmap *links, enum s
 {
 	r->families[0] = (struct answer_family){.is_v6 = false};
 	r->families[1] = (struct answer_family){.is_v6 = true};
-	nft_add_table(r->nft);
 	nft_add_hook(r->nft, ARRIVING, NF_INET_LOCAL_IN, AFTER_FILTERS, NULL);
 	/* connection tracking must see the new source, if a filter uses it */
 	nft_add_route_hook(r->nft, LEAVING, BEFORE_CONNTRACK);
@@ -238,30 +237,27 @@ static void drop_lone_address(struct answer_rules *r)
 [[nodiscard]] static int commit_table(
 	struct answer_rules *r, const struct strmap *links, struct err *err)
 {
-	int exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
-
-	if (exists < 0 || find_links(r, err) < 0)
+	if (find_links(r, err) < 0)
 		return -1;
 	drop_lone_address(r);
-	for (int attempt = 0; attempt < 4 && exists >= 0; attempt++) {
-		const bool keeps_flows = exists > 0 && attempt < 2 && r->addresses.n > 0;
+	for (int attempt = 0; attempt < (r->nft->exists ? 4 : 2); attempt++) {
+		struct err unread;
 
-		nft_begin_opened(
-			r->nft, exists, keeps_flows && nft_has_chain(r->nft, CORRECTED));
-		if (r->addresses.n > 0)
-			add_rules(r, links, attempt % 2 ? ALL_SOCKETS : WILDCARD_SOCKETS);
+		nft_begin(r->nft, attempt < 2);
+		add_rules(r, links, attempt % 2 ? ALL_SOCKETS : WILDCARD_SOCKETS);
 		if (nft_commit(r->nft, "CONFIG_NF_TABLES_INET", err) == 0)
 			return 0;
-		exists = nft_open(r->nft, NFPROTO_INET, NULL, err);
+		/* the socket may have further errors of that transaction */
+		if (nft_open(r->nft, NFPROTO_INET, ANSWER_TABLE, false, &unread) < 0)
+			break;
 	}
 	return -1;
 }
 
-int answer_table_set(const void *request, void *result UNUSED, struct err *err)
+int answer_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
-	const struct udp_answers *wanted = request;
-	struct nft nft;
-	struct answer_rules r = {.nft = &nft};
+	const struct udp_answers *wanted = t->answers;
+	struct answer_rules r = {.nft = nft};
 	int rc;
 
 	for (size_t i = 0; i < wanted->addresses.n; i++) {

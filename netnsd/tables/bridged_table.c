@@ -24,35 +24,28 @@ static const struct {
 	{"postrouting", NF_BR_POST_ROUTING, NFT_META_OIF},
 };
 
-int bridged_table_set(
-	const char *link, struct rec_int ifindex, const char *guest_mac, struct err *err)
+int bridged_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
+	const char *guest_mac = t->bridged->guest_mac;
+	const uint32_t index = (uint32_t)t->bridged->ifindex.v;
 	uint8_t mac[LINK_MAC_SIZE / 3] = {};
-	const uint32_t index = (uint32_t)ifindex.v;
-	struct nft nft;
 
-	if (!ifindex.set)
-		return 0;
-	if (nft_begin(&nft, NFPROTO_BRIDGE, link, err) < 0)
-		return -1;
-	if (index) {
-		nft_add_table(&nft);
-		nft_add_counter(&nft, DROP_BRIDGED);
-	}
-	for (size_t i = 0; index && i < ARRAY_SIZE(directions); i++) {
+	nft_begin(nft, false);
+	nft_add_counter(nft, DROP_BRIDGED);
+	for (size_t i = 0; i < ARRAY_SIZE(directions); i++) {
 		if (guest_mac && directions[i].link == NFT_META_IIF)
 			continue;
-		nft_add_hook(&nft, directions[i].chain, directions[i].hook,
+		nft_add_hook(nft, directions[i].chain, directions[i].hook,
 			NF_BR_PRI_FILTER_BRIDGED, NULL);
-		nft_rule(&nft, directions[i].chain);
-		nft_load_meta(&nft, directions[i].link);
-		nft_compare(&nft, NFT_CMP_EQ, &index, sizeof(index));
+		nft_rule(nft, directions[i].chain);
+		nft_load_meta(nft, directions[i].link);
+		nft_compare(nft, NFT_CMP_EQ, &index, sizeof(index));
 		if (guest_mac) {
 			(void)nl_parse_mac(guest_mac, mac);
-			nft_load_payload(&nft, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN);
-			nft_compare(&nft, NFT_CMP_NEQ, mac, ETH_ALEN);
+			nft_load_payload(nft, NFT_PAYLOAD_LL_HEADER, ETH_ALEN, ETH_ALEN);
+			nft_compare(nft, NFT_CMP_NEQ, mac, ETH_ALEN);
 		}
-		nft_drop(&nft, DROP_BRIDGED);
+		nft_drop(nft, DROP_BRIDGED);
 	}
-	return nft_commit(&nft, "CONFIG_NF_TABLES_BRIDGE", err);
+	return nft_commit(nft, "CONFIG_NF_TABLES_BRIDGE", err);
 }

@@ -28,7 +28,7 @@ struct eth0 {
 /* The cluster's network gives eth0 one address of each family, and the pod may add others. The kernel lists the oldest
  * address first in IPv4, and last in IPv6. Without Kubernetes, a claimed link can have the name. */
 [[nodiscard]] static int read_eth0(
-	const struct udp_answers *wanted, struct eth0 *ret, struct err *err)
+	const struct netns_fence *wanted, struct eth0 *ret, struct err *err)
 {
 	cleanup_address_list struct address_list present = {};
 	cleanup_link_info struct link_info link = {};
@@ -93,19 +93,14 @@ static void close_eth0(struct nft *nft, const struct strlist *links, const struc
 	}
 }
 
-int fence_table_set(const void *request, void *result UNUSED, struct err *err)
+int fence_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
-	const struct udp_answers *wanted = request;
 	struct eth0 eth0 = {};
-	struct nft nft;
 
-	if (read_eth0(wanted, &eth0, err) < 0 ||
-		nft_begin(&nft, NFPROTO_INET, FENCE_TABLE, err) < 0)
+	if (read_eth0(t->fence, &eth0, err) < 0)
 		return -1;
-	if (wanted->not_forwarding.n > 0) {
-		nft_add_table(&nft);
-		stop_forwarding(&nft, &wanted->not_forwarding, eth0.exists);
-		close_eth0(&nft, &wanted->not_for_eth0, &eth0);
-	}
-	return nft_commit(&nft, "CONFIG_NF_TABLES_INET", err);
+	nft_begin(nft, false);
+	stop_forwarding(nft, &t->fence->not_forwarding, eth0.exists);
+	close_eth0(nft, &t->fence->not_for_eth0, &eth0);
+	return nft_commit(nft, "CONFIG_NF_TABLES_INET", err);
 }

@@ -362,18 +362,11 @@ static void add_direction(
 		add_own_addresses(nft, d, &request->addresses);
 }
 
-int filter_table_set(const void *request, void *result UNUSED, struct err *err)
+int filter_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
-	const struct netns_filter *r = request;
-	struct nft nft;
-
-	if (bridged_table_set(r->name, r->unbridged, r->guest_mac, err) < 0 ||
-		nft_begin(&nft, NFPROTO_INET, r->name, err) < 0)
-		return -1;
-	if (r->filters.n > 0)
-		nft_add_table(&nft);
+	nft_begin(nft, false);
 	for (size_t i = 0; i < ARRAY_SIZE(directions); i++)
-		add_direction(&nft, &directions[i], r);
+		add_direction(nft, &directions[i], t->filter);
 	return nft_commit(
-		&nft, "CONFIG_NF_TABLES_INET, and the module nft_ct" NFT_NEEDS_COUNTERS, err);
+		nft, "CONFIG_NF_TABLES_INET, and the module nft_ct" NFT_NEEDS_COUNTERS, err);
 }

@@ -51,7 +51,7 @@ enum { DHCP_SERVER = 67, DHCP_CLIENT, DHCP6_CLIENT = 546 };
 static const uint8_t unspecified[16];
 
 struct guard {
-	struct nft nft;
+	struct nft *nft;
 	struct nft_set macs, ipv4, ipv6, ids;
 	bool is_bond;
 };
@@ -147,7 +147,7 @@ static bool is_generated(const struct link_info *link, const struct address_list
 /* Takes the keys. */
 static struct nft_set add_set(struct guard *g, enum nft_key type, size_t size, struct buf *keys)
 {
-	const struct nft_set set = nft_add_set(&g->nft, type, size, keys);
+	const struct nft_set set = nft_add_set(g->nft, type, size, keys);
 
 	buf_fini(keys);
 	return set;
@@ -157,26 +157,26 @@ static struct nft_set add_set(struct guard *g, enum nft_key type, size_t size, s
 
 static void load(struct guard *g, size_t offset, size_t size)
 {
-	nft_load_payload(&g->nft, NFT_PAYLOAD_LL_HEADER, offset, size);
+	nft_load_payload(g->nft, NFT_PAYLOAD_LL_HEADER, offset, size);
 }
 
 static void match(
 	struct guard *g, size_t offset, size_t size, enum nft_cmp_ops op, unsigned value)
 {
 	load(g, offset, size);
-	nft_compare_number(&g->nft, op, value, size);
+	nft_compare_number(g->nft, op, value, size);
 }
 
 static void match_bytes(struct guard *g, size_t offset, const void *bytes, size_t size)
 {
 	load(g, offset, size);
-	nft_compare(&g->nft, NFT_CMP_EQ, bytes, size);
+	nft_compare(g->nft, NFT_CMP_EQ, bytes, size);
 }
 
 static void match_set(struct guard *g, size_t offset, size_t size, const struct nft_set *set)
 {
 	load(g, offset, size);
-	nft_in_set(&g->nft, set);
+	nft_in_set(g->nft, set);
 }
 
 /* An address of IPv6 is the link's own in two ways, so each rule that asks for one exists twice. */
@@ -191,24 +191,24 @@ static void match_own_ipv6(struct guard *g, size_t offset, bool by_id)
 static void match_later_fragment(struct guard *g, size_t offset, const uint8_t mask[static 2])
 {
 	load(g, offset, 2);
-	nft_mask(&g->nft, mask, 2);
-	nft_compare_number(&g->nft, NFT_CMP_NEQ, 0, 2);
+	nft_mask(g->nft, mask, 2);
+	nft_compare_number(g->nft, NFT_CMP_NEQ, 0, 2);
 }
 
 static void rule(struct guard *g, const char *chain)
 {
-	nft_rule(&g->nft, chain);
+	nft_rule(g->nft, chain);
 }
 
 static void accept_frame(struct guard *g)
 {
-	nft_verdict(&g->nft, NF_ACCEPT, NULL);
+	nft_verdict(g->nft, NF_ACCEPT, NULL);
 }
 
 static void end_chain(struct guard *g, const char *chain)
 {
 	rule(g, chain);
-	nft_drop(&g->nft, DROP_SPOOFING);
+	nft_drop(g->nft, DROP_SPOOFING);
 }
 
 /* --- ARP and IPv4 ------------------------------------------------------------------------- */
@@ -218,7 +218,7 @@ static void add_arp(struct guard *g, const char *chain)
 {
 	static const uint8_t sizes[] = {0x08, 0x00, ETH_ALEN, 4}; /* IPv4 over Ethernet */
 
-	nft_add_chain(&g->nft, chain);
+	nft_add_chain(g->nft, chain);
 	for (int is_probe = 0; is_probe < 2; is_probe++) {
 		rule(g, chain);
 		match_bytes(g, PAYLOAD + 2, sizes, sizeof(sizes));
@@ -237,10 +237,10 @@ static void add_ipv4(struct guard *g, const char *chain)
 	static const uint8_t fragment_offset[] = {0x1f, 0xff};
 	const unsigned without_options = 0x45, with_most_options = 0x4f;
 
-	nft_add_chain(&g->nft, chain);
+	nft_add_chain(g->nft, chain);
 	rule(g, chain);
 	match(g, V4_PROTOCOL, 1, NFT_CMP_NEQ, IPPROTO_UDP);
-	nft_compare_number(&g->nft, NFT_CMP_NEQ, IPPROTO_ICMP, 1);
+	nft_compare_number(g->nft, NFT_CMP_NEQ, IPPROTO_ICMP, 1);
 	match_set(g, V4_SOURCE, 4, &g->ipv4);
 	accept_frame(g);
 
@@ -265,7 +265,7 @@ static void add_ipv4(struct guard *g, const char *chain)
 		match(g, PAYLOAD, 1, NFT_CMP_EQ, first);
 		match(g, V4_PROTOCOL, 1, NFT_CMP_EQ, IPPROTO_ICMP);
 		match(g, PAYLOAD + 4 * n_words, 1, NFT_CMP_NEQ, ICMP4_REDIRECT);
-		nft_compare_number(&g->nft, NFT_CMP_NEQ, ICMP4_ROUTER_ADVERTISEMENT, 1);
+		nft_compare_number(g->nft, NFT_CMP_NEQ, ICMP4_ROUTER_ADVERTISEMENT, 1);
 		match_set(g, V4_SOURCE, 4, &g->ipv4);
 		accept_frame(g);
 	}
@@ -319,7 +319,7 @@ static void accept_transport(struct guard *g, const char *chain, size_t next, si
 		if (kind == 0) {
 			load(g, next, 1);
 			for (size_t i = 0; i < ARRAY_SIZE(examined); i++)
-				nft_compare_number(&g->nft, NFT_CMP_NEQ, examined[i], 1);
+				nft_compare_number(g->nft, NFT_CMP_NEQ, examined[i], 1);
 		} else if (kind == 1) {
 			match(g, next, 1, NFT_CMP_EQ, IPPROTO_UDP);
 			match(g, data + 2, 2, NFT_CMP_NEQ, DHCP6_CLIENT);
@@ -341,7 +341,7 @@ static void add_ipv6_own(struct guard *g, const char *chain)
 {
 	static const uint8_t fragment_offset[] = {0xff, 0xf8};
 
-	nft_add_chain(&g->nft, chain);
+	nft_add_chain(g->nft, chain);
 	accept_transport(g, chain, V6_NEXT, V6_DATA);
 	accept_transport(g, chain, V6_DATA, V6_EXTENDED);
 	rule(g, chain);
@@ -362,11 +362,11 @@ static void add_ipv6(struct guard *g, const char *chain)
 	const char *own = "ipv6-own";
 
 	add_ipv6_own(g, own);
-	nft_add_chain(&g->nft, chain);
+	nft_add_chain(g->nft, chain);
 	for (int by_id = 0; by_id < 2; by_id++) {
 		rule(g, chain);
 		match_own_ipv6(g, V6_SOURCE, by_id);
-		nft_verdict(&g->nft, NFT_JUMP, own);
+		nft_verdict(g->nft, NFT_JUMP, own);
 
 		rule(g, chain); /* duplicate address detection */
 		match_icmp6(g, ND_NS);
@@ -398,32 +398,32 @@ static void add_sources(struct guard *g, struct own *own, const struct strlist *
 		unsigned type;
 		const char *chain;
 		void (*add)(struct guard *g, const char *chain);
-	} parts[] = {{ETH_P_IP, GUARD_TABLE_CHAIN, add_ipv4}, {ETH_P_IPV6, "ipv6", add_ipv6},
-		{ETH_P_ARP, GUARD_ARP_CHAIN, add_arp}};
+	} parts[] = {{ETH_P_IP, "ipv4-sender", add_ipv4}, {ETH_P_IPV6, "ipv6", add_ipv6},
+		{ETH_P_ARP, "arp-sender", add_arp}};
 	/* They could carry another source, or speak for the port of the switch. So could LLC. */
 	static const unsigned forbidden[] = {ETH_P_8021Q, ETH_P_8021AD, ETH_P_QINQ1, ETH_P_RARP,
 		ETH_P_MPLS_UC, ETH_P_MPLS_MC, ETH_P_PAUSE, ETH_P_SLOW, ETH_P_PAE};
 	static const uint8_t slow_protocols[ETH_ALEN] = {0x01, 0x80, 0xc2, 0, 0, 2};
 	const char *chain = "sources";
 
-	nft_add_counter(&g->nft, DROP_SPOOFING);
+	nft_add_counter(g->nft, DROP_SPOOFING);
 	g->macs = add_set(g, NFT_KEY_MAC, ETH_ALEN, &own->macs);
 	g->ipv4 = add_set(g, NFT_KEY_IPV4, 4, &own->ipv4);
 	g->ipv6 = add_set(g, NFT_KEY_IPV6, 16, &own->ipv6);
 	g->ids = add_set(g, NFT_KEY_BYTES, ID_SIZE, &own->ids);
-	nft_add_hook(&g->nft, chain, NF_NETDEV_EGRESS, 0, links);
+	nft_add_hook(g->nft, chain, NF_NETDEV_EGRESS, 0, links);
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
 		parts[i].add(g, parts[i].chain);
 		rule(g, chain);
 		match(g, FRAME_TYPE, 2, NFT_CMP_EQ, parts[i].type);
 		match_set(g, FRAME_SOURCE, ETH_ALEN, &g->macs);
-		nft_verdict(&g->nft, NFT_GOTO, parts[i].chain);
+		nft_verdict(g->nft, NFT_GOTO, parts[i].chain);
 	}
 	rule(g, chain);
 	match_set(g, FRAME_SOURCE, ETH_ALEN, &g->macs);
 	match(g, FRAME_TYPE, 2, NFT_CMP_GTE, ETH_P_802_3_MIN);
 	for (size_t i = 0; i < ARRAY_SIZE(forbidden); i++)
-		nft_compare_number(&g->nft, NFT_CMP_NEQ, forbidden[i], 2);
+		nft_compare_number(g->nft, NFT_CMP_NEQ, forbidden[i], 2);
 	accept_frame(g);
 	if (g->is_bond) { /* LACP has the address that a member had before it joined */
 		rule(g, chain);
@@ -440,8 +440,8 @@ static void add_only_mac(struct guard *g, const char *mac, const struct strlist 
 	const char *chain = "sources";
 
 	(void)nl_parse_mac(mac, bytes);
-	nft_add_counter(&g->nft, DROP_SPOOFING);
-	nft_add_hook(&g->nft, chain, NF_NETDEV_EGRESS, 0, links);
+	nft_add_counter(g->nft, DROP_SPOOFING);
+	nft_add_hook(g->nft, chain, NF_NETDEV_EGRESS, 0, links);
 	rule(g, chain);
 	match_bytes(g, FRAME_SOURCE, bytes, ETH_ALEN);
 	accept_frame(g);
@@ -496,44 +496,35 @@ static bool is_link_or_member(const void *ctx, const struct link_info *link)
 	return link->ifindex == own->ifindex || link->master == (uint32_t)own->ifindex;
 }
 
-[[nodiscard]] static int add_chains(
-	struct guard *g, const struct netns_guard *r, struct err *err)
+int guard_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
+	const struct netns_guard *r = t->guard;
+	struct guard g = {.nft = nft};
 	cleanup_link_info struct link_info link = {};
 	cleanup_link_list struct link_list links = {};
 	cleanup_strlist struct strlist names = {};
 	cleanup_nl struct nl nl = {};
 	struct own own = {};
 
-	if (nl_init(&nl, -1, err) < 0 || nl_link_get(&nl, r->if_name, &link, err) < 0 ||
+	if (nl_init(&nl, -1, err) < 0 ||
+		(r->ifindex.set ? nl_link_get_by_index(&nl, (int)r->ifindex.v, &link, err)
+				: nl_link_get(&nl, t->link, &link, err)) < 0 ||
 		nl_link_find_all(&nl, is_link_or_member, &link, &links, err) < 0 ||
 		(r->anti_spoofing.v && !r->only_mac &&
 			read_own(&nl, r, &link, &links, &own, err) < 0))
 		return -1;
 	LIST_FOR_EACH (const struct link_info, each, &links)
 		strlist_add(&names, each->name);
-	g->is_bond = strcmp(link.kind, LINK_KIND_BOND) == 0;
-	nft_add_table(&g->nft);
+	g.is_bond = strcmp(link.kind, LINK_KIND_BOND) == 0;
+	nft->must_write = r->is_new.v;
+	nft_begin(nft, false);
 	if (r->anti_spoofing.v && r->only_mac)
-		add_only_mac(g, r->only_mac, &names);
+		add_only_mac(&g, r->only_mac, &names);
 	else if (r->anti_spoofing.v)
-		add_sources(g, &own, &names);
+		add_sources(&g, &own, &names);
 	if (r->bits_per_s.set)
-		add_bandwidth(&g->nft, &link, (uint64_t)r->bits_per_s.v, &names);
-	return 0;
-}
-
-int guard_table_set(const void *request, void *result UNUSED, struct err *err)
-{
-	const struct netns_guard *r = request;
-	struct guard g = {};
-
-	if (bridged_table_set(r->if_name, r->unbridged, r->guest_mac, err) < 0 ||
-		nft_begin(&g.nft, NFPROTO_NETDEV, r->if_name, err) < 0)
-		return -1;
-	if ((r->anti_spoofing.v || r->bits_per_s.set) && add_chains(&g, r, err) < 0)
-		return -1;
-	return nft_commit(&g.nft,
+		add_bandwidth(nft, &link, (uint64_t)r->bits_per_s.v, &names);
+	return nft_commit(nft,
 		"Linux 5.16 with CONFIG_NETFILTER_EGRESS and CONFIG_NF_TABLES_NETDEV, and the module nft_limit" NFT_NEEDS_COUNTERS,
 		err);
 }

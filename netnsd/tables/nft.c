@@ -14,6 +14,7 @@
 #include <assert.h>
 #include <endian.h>
 #include <errno.h>
+#include <inttypes.h>
 #include <libnftnl/chain.h>
 #include <libnftnl/common.h>
 #include <libnftnl/expr.h>
@@ -27,8 +28,8 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "common/base/siphash.h"
 #include "common/netdev/netlink/netlink.h"
-#include "netnsd/kernel/kernel_query.h"
 
 #define MESSAGE_MAX      32768
 #define KEYS_PER_MESSAGE 512 /* one takes up to 40 bytes */
@@ -42,10 +43,11 @@
 
 /* --- messages ----------------------------------------------------------------------------- */
 
+/* libmnl before 1.0.5 leaves the padding of attributes as it is, and the digest covers that. */
 static char *batch_end(struct nft *nft)
 {
 	buf_reserve(&nft->batch, MESSAGE_MAX);
-	return nft->batch.data + nft->batch.len;
+	return memset(nft->batch.data + nft->batch.len, 0, MESSAGE_MAX);
 }
 
 static struct nlmsghdr *message_begin(struct nft *nft, uint16_t type, uint16_t flags)
@@ -56,6 +58,16 @@ static struct nlmsghdr *message_begin(struct nft *nft, uint16_t type, uint16_t f
 
 static void message_end(struct nft *nft, const struct nlmsghdr *message)
 {
+	const uint16_t type = message->nlmsg_type;
+	const uint64_t key[] = {nft->digest, type};
+
+	if (NFNL_SUBSYS_ID(type) == NFNL_SUBSYS_NFTABLES &&
+		(NFNL_MSG_TYPE(type) == NFT_MSG_NEWCHAIN ||
+			NFNL_MSG_TYPE(type) == NFT_MSG_NEWSET ||
+			NFNL_MSG_TYPE(type) == NFT_MSG_NEWSETELEM ||
+			NFNL_MSG_TYPE(type) == NFT_MSG_NEWRULE))
+		nft->digest = siphash24((const uint8_t *)key, message + 1,
+			message->nlmsg_len - sizeof(*message));
 	nft->last = nft->batch.len;
 	nft->batch.len += message->nlmsg_len;
 }
@@ -144,25 +156,38 @@ static void read_counter(struct nft *nft, enum drop_cause cause)
 		strerror(sys));
 }
 
-int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err)
+int nft_open(
+	struct nft *ret, uint16_t family, const char *table, bool is_for_link, struct err *err)
 {
 	union answer answer;
 	int rc;
 
-	*ret = (struct nft){.fd = netlink_open(NETLINK_NETFILTER, err), .family = family};
+	*ret = (struct nft){.fd = netlink_open(NETLINK_NETFILTER, err),
+		.family = family,
+		.is_for_link = is_for_link};
 	if (ret->fd < 0)
 		return err->sys == EPROTONOSUPPORT ? lacks_nftables(err->sys, err) : -1;
-	(void)snprintf(ret->table, sizeof(ret->table), "netclaim%s%s", link ? "-" : "",
-		link ? link : "");
+	(void)snprintf(ret->table, sizeof(ret->table), "%s", table);
 	put_table(ret, NFT_MSG_GETTABLE, 0);
 	rc = exchange(ret, &answer.head);
-	if (rc == -ENOENT)
-		return 0;
-	if (rc < 0) /* EINVAL: nfnetlink does not know the subsystem */
+	if (rc < 0 && rc != -ENOENT) /* EINVAL: nfnetlink does not know the subsystem */
 		return rc == -EINVAL ? lacks_nftables(-rc, err) : refuse(-rc, err);
-	for (int cause = 0; link && cause < DROP_MAX; cause++)
+	ret->exists = rc == 0;
+	for (int cause = 0; ret->exists && is_for_link && cause < DROP_MAX; cause++)
 		read_counter(ret, (enum drop_cause)cause);
-	return 1;
+	return 0;
+}
+
+struct own_table nft_read_present(const struct nft *nft)
+{
+	cleanup_ruleset struct ruleset chains = {};
+	struct err unread;
+
+	if (query_chains(&chains, &unread) < 0)
+		return (struct own_table){};
+	return query_own_table(&chains,
+		&(struct object_name){(uint8_t)nft->family, nft->table, nft->table},
+		nft->is_for_link);
 }
 
 static void delete_rules(struct nft *nft)
@@ -176,24 +201,23 @@ static void delete_rules(struct nft *nft)
 	nftnl_rule_free(all);
 }
 
-void nft_begin_opened(struct nft *nft, bool exists, bool keeps_sets)
+static void begin_batch(struct nft *nft)
 {
-	nft->is_update = keeps_sets && query_set_names(nft->family, nft->table, &nft->old_sets);
 	message_end(nft, nftnl_batch_begin(batch_end(nft), ++nft->n_messages));
-	if (nft->is_update)
-		delete_rules(nft);
-	else if (exists)
-		put_table(nft, NFT_MSG_DELTABLE, 0);
 }
 
-int nft_begin(struct nft *ret, uint16_t family, const char *link, struct err *err)
+void nft_begin(struct nft *nft, bool keeps_sets)
 {
-	const int exists = nft_open(ret, family, link, err);
-
-	if (exists < 0)
-		return -1;
-	nft_begin_opened(ret, exists, false);
-	return 0;
+	nft->is_update = keeps_sets && nft->exists &&
+			 query_set_names(nft->family, nft->table, &nft->old_sets);
+	nft->digest = nft->n_sets = 0;
+	nft->batch.len = 0;
+	begin_batch(nft);
+	if (nft->is_update)
+		delete_rules(nft);
+	else if (nft->exists)
+		put_table(nft, NFT_MSG_DELTABLE, 0);
+	put_table(nft, NFT_MSG_NEWTABLE, NLM_F_CREATE | (nft->is_update ? 0 : NLM_F_EXCL));
 }
 
 static void delete_old_sets(struct nft *nft)
@@ -223,32 +247,54 @@ void nft_divert_commits(nft_review_fn *review, void *ctx)
 }
 
 /* Errors precede the acknowledgement of the last request. */
+static int send_batch(struct nft *nft)
+{
+	struct nlmsghdr *last = (void *)(nft->batch.data + nft->last);
+	union answer answer;
+
+	last->nlmsg_flags |= NLM_F_ACK;
+	message_end(nft, nftnl_batch_end(batch_end(nft), ++nft->n_messages));
+	return exchange(nft, &answer.head);
+}
+
+int nft_remove(struct nft *nft, struct err *err)
+{
+	int rc;
+
+	begin_batch(nft);
+	put_table(nft, NFT_MSG_DELTABLE, 0);
+	rc = send_batch(nft);
+	return rc < 0 && rc != -ENOENT ? refuse(-rc, err) : 0;
+}
+
+static void delete_chain(struct nft *nft, const char *name);
+
+/* The chain of the digest has a rule, so that it shows when a program flushes the table. */
 int nft_commit(struct nft *nft, const char *needs, struct err *err)
 {
-	struct nlmsghdr *last;
-	union answer answer;
-	int rc = 0;
+	struct own_table present = {};
+	char digest[sizeof(present.digest)];
+	int rc;
 
 	delete_old_sets(nft);
-	last = (void *)(nft->batch.data + nft->last);
 	if (diversion.review)
 		return diversion.review(diversion.ctx, &nft->batch, err);
-	if (last->nlmsg_type != NFNL_MSG_BATCH_BEGIN) {
-		last->nlmsg_flags |= NLM_F_ACK;
-		message_end(nft, nftnl_batch_end(batch_end(nft), ++nft->n_messages));
-		rc = exchange(nft, &answer.head);
-	}
-	buf_fini(&nft->batch);
+	(void)snprintf(digest, sizeof(digest), DIGEST_CHAIN "%016" PRIx64, nft->digest);
+	if (nft->exists)
+		present = nft_read_present(nft);
+	if (str_equal(present.digest, digest) && !present.is_flushed && !nft->must_write)
+		return 0;
+	if (nft->is_update && *present.digest && !str_equal(present.digest, digest))
+		delete_chain(nft, present.digest);
+	nft_add_chain(nft, digest);
+	nft_rule(nft, digest);
+	nft_verdict(nft, NFT_RETURN, NULL);
+	rc = send_batch(nft);
 	if (rc == -ENOENT || rc == -EOPNOTSUPP)
 		return err_set(err, ERR_INVALID,
 			"the node's kernel lacks a part of nftables (%s): it needs %s",
 			strerror(-rc), needs);
 	return rc < 0 ? refuse(-rc, err) : 0;
-}
-
-void nft_add_table(struct nft *nft)
-{
-	put_table(nft, NFT_MSG_NEWTABLE, NLM_F_CREATE | (nft->is_update ? 0 : NLM_F_EXCL));
 }
 
 void nft_add_counter(struct nft *nft, enum drop_cause cause)
@@ -276,13 +322,9 @@ static void put_chain(struct nft *nft, struct nftnl_chain *chain, const char *na
 	put_chain_message(nft, chain, name, NFT_MSG_NEWCHAIN, NLM_F_CREATE);
 }
 
-bool nft_has_chain(struct nft *nft, const char *name)
+static void delete_chain(struct nft *nft, const char *name)
 {
-	struct nftnl_chain *chain = allocated(nftnl_chain_alloc());
-	union answer answer;
-
-	put_chain_message(nft, chain, name, NFT_MSG_GETCHAIN, 0);
-	return exchange(nft, &answer.head) != -ENOENT;
+	put_chain_message(nft, allocated(nftnl_chain_alloc()), name, NFT_MSG_DELCHAIN, 0);
 }
 
 void nft_add_chain(struct nft *nft, const char *name)

@@ -6,9 +6,12 @@
  * the messages. Only for a child of netnsd (inquiry.h): the functions may block, and the socket stays
  * open until the process ends, because closing it waits until the kernel has freed the old table.
  *
- *	nft_begin() ─▶ nft_add_table() ─▶ chains, sets and rules ─▶ nft_commit()
+ *	nft_open() ─▶ nft_begin() ─▶ chains, sets and rules ─▶ nft_commit()
  *
  * A chain or set must be added before the rule that names it is ended.
+ *
+ * The transaction also adds a chain that is named after the digest of all others, with their sets and rules. So the kernel
+ * itself says what is in force, and a table that has this digest is not written again.
  */
 
 #include <linux/netfilter.h>
@@ -16,6 +19,7 @@
 
 #include "common/record/ip_set.h"
 #include "common/wire/api_netns.h"
+#include "netnsd/kernel/kernel_query.h"
 
 #define NFT_NAME_SIZE      56
 /* The end of the text that is passed to nft_commit() for a table with counters. Newer kernels have both within nf_tables. */
@@ -25,7 +29,11 @@ struct nft {
 	int fd;
 	uint16_t family; /* NFPROTO_* */
 	char table[NFT_NAME_SIZE];
+	bool exists;
+	bool is_for_link;   /* such a table has counters, and rules in each chain */
+	bool must_write;    /* whichever digest the present table has */
 	struct drops drops; /* the counters of the present table */
+	uint64_t digest;
 	struct buf batch;
 	size_t last; /* offset of the last message in it */
 	uint32_t n_messages, n_sets;
@@ -60,25 +68,22 @@ struct nft_spans {
 	struct nft_set set; /* nft_in_spans() adds it if it needs one; later rules share it */
 };
 
-/* link is NULL for the table of the whole pod. Reads the counters of the table into ret->drops.
- * Returns 1 if there is such a table. */
-[[nodiscard]] int nft_open(struct nft *ret, uint16_t family, const char *link, struct err *err);
-/* After nft_open(). Also true if the kernel does not tell. */
-bool nft_has_chain(struct nft *nft, const char *name);
-/* As nft_open(); the transaction then begins by deleting that table. */
-[[nodiscard]] int nft_begin(
-	struct nft *ret, uint16_t family, const char *link, struct err *err);
-/* The same after nft_open(). With keeps_sets only the rules of the existing table are deleted: flow sets that are added
- * again keep their keys. That transaction fails if the pod has changed the table's chains or sets. */
-void nft_begin_opened(struct nft *nft, bool exists, bool keeps_sets);
-/* Sends the transaction, unless it is empty. All of it takes effect, or nothing. needs: the parts of the
- * kernel that the table uses, for the message if one is missing; that error is ERR_INVALID. */
+/* Finds out whether the table exists, and reads its counters. */
+[[nodiscard]] int nft_open(
+	struct nft *ret, uint16_t family, const char *table, bool is_for_link, struct err *err);
+/* For a table that exists. */
+struct own_table nft_read_present(const struct nft *nft);
+[[nodiscard]] int nft_remove(struct nft *nft, struct err *err);
+/* Begins a transaction that replaces the table. With keeps_sets only the rules of the existing table are deleted: flow sets that
+ * are added again keep their keys. That transaction fails if the pod has changed the table's chains or sets. */
+void nft_begin(struct nft *nft, bool keeps_sets);
+/* All of the transaction takes effect, or nothing. needs: the parts of the kernel that the table uses, for the message if one is
+ * missing; that error is ERR_INVALID. */
 [[nodiscard]] int nft_commit(struct nft *nft, const char *needs, struct err *err);
 /* From now on this process changes nothing: nft_commit() passes the messages to review(), which takes them. */
 typedef int nft_review_fn(void *ctx, struct buf *messages, struct err *err);
 void nft_divert_commits(nft_review_fn *review, void *ctx);
 
-void nft_add_table(struct nft *nft);
 /* It continues with the count of the old table. */
 void nft_add_counter(struct nft *nft, enum drop_cause cause);
 void nft_add_chain(struct nft *nft, const char *name);

@@ -116,6 +116,9 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 	else if (!is_set(row, pool))
 		output_field("filter", TINT_BAD,
 			"is not set; the pod has its earlier filter, if any");
+	else if (problem_find(row, PROBLEM_ALTERED))
+		output_field("filter", TINT_NONE,
+			"was set; the command 'traffic' checks whether the pod still has it");
 	else if (!pool && had_pool)
 		output_field("filter", TINT_NONE, "is set as it was when %s was removed",
 			pool_status_title_by_name(pools, row->logical_pool).s);

@@ -503,9 +503,6 @@ void check_connection(const struct diagnosis *d)
 		check_filter_without_peer(d);
 	} else if (!d->shows_connection) {
 		return;
-	} else if (!d->found.is_compared.v) {
-		report_unchecked(d->report, "route",
-			"statd or the device's manager is older than statctl");
 	} else if (!w) {
 		blame_family(d);
 	} else if (w->is_service.v && !d->peer->is_client) {

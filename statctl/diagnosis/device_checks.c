@@ -6,7 +6,6 @@
 #include "statctl/diagnosis/device_diagnosis.h"
 
 #define MAX_CAUSES_OF_PART 2 /* further differences have the same cure, and are only listed */
-#define OLDER_MANAGER      "statd or the device's manager is older than statctl"
 
 /* --- the link ----------------------------------------------------------------------------- */
 
@@ -221,7 +220,7 @@ static void expect_address(const struct diagnosis *d, const struct ip_prefix *ad
 			ip_prefix_text(address).s);
 	else
 		report_bad(d->report, "address",
-			"delete the pod, which then gets the address and its routes again",
+			"wait two minutes: the watch restores an address that netclaim has chosen. If it stays away, delete the pod, which then gets the address and its routes again",
 			"a process in the pod has removed the address %s",
 			ip_prefix_text(address).s);
 }
@@ -279,9 +278,7 @@ static void check_gids(const struct diagnosis *d)
 
 static void check_conflicts(const struct diagnosis *d)
 {
-	const char *why = why_mute(d)              ? why_mute(d)
-			  : d->found.is_compared.v ? d->found.unasked
-						   : OLDER_MANAGER;
+	const char *why = why_mute(d) ? why_mute(d) : d->found.unasked;
 
 	LIST_FOR_EACH (const struct strmap_entry, rival, &d->found.rivals)
 		report_bad(d->report, "conflict",
@@ -367,19 +364,19 @@ static struct check *blame_router(const struct diagnosis *d)
 		is_dead ? "answers neither the pod nor the node" : "does not answer");
 }
 
-/* The link's router of the other IP family, if it has answered before and is silent now. */
-static const char *find_other_lost_router(const struct diagnosis *d)
+/* For statd's verdict on another host than the link's first router. */
+static void blame_other_hop(const struct diagnosis *d)
 {
-	LIST_FOR_EACH (const struct next_hop, hop, &d->found.next_hops) {
-		const struct next_hop *known =
-			d->row->routers ? next_hop_find(&d->row->routers->hops, hop->address)
-					: NULL;
+	const struct link_findings *f = &d->found;
+	const struct next_hop *hop = next_hop_find(&f->next_hops, f->lost_hop);
+	const bool is_router = !hop || hop->is_router.v;
 
-		if (hop->is_router.v && hop->answers.set && !hop->answers.v && known &&
-			next_hop_must_answer(known))
-			return hop->address;
-	}
-	return NULL;
+	report_bad(d->report, "router",
+		is_router ? "check that router, and the network's gateways"
+			  : "check that host, and the network's routes",
+		"the %s %s has stopped answering%s%s%s", is_router ? "router" : "gateway",
+		f->lost_hop, f->router_answers.v ? ", although " : "",
+		f->router_answers.v ? f->router : "", f->router_answers.v ? " answers" : "");
 }
 
 /* Without a router, only a peer that has answered lately shows that frames pass. */
@@ -394,6 +391,9 @@ static void check_router(const struct diagnosis *d)
 
 	if (why_mute(d))
 		report_unchecked(d->report, "router", "%s", why_mute(d));
+	else if (f->lost_hop && !d->peer->address.bits &&
+		 (f->router_answers.v || !f->router_answers.set))
+		blame_other_hop(d);
 	else if (!f->router && out && out->next_hop.v == HOP_ANSWERS)
 		report_good(d->report, "router",
 			"%s, but the next hop has answered the pod lately", none);
@@ -407,10 +407,6 @@ static void check_router(const struct diagnosis *d)
 		report_unchecked(d->report, "router",
 			"%s has a static neighbor entry, so the pod does not ask it",
 			f->router);
-	else if (f->router_answers.v && !d->peer->address.bits && find_other_lost_router(d))
-		report_bad(d->report, "router", "check that router, and the network's gateways",
-			"the router %s has stopped answering, although %s answers",
-			find_other_lost_router(d), f->router);
 	else if (f->router_answers.v)
 		report_good(d->report, "router", "%s answers", f->router);
 	else
@@ -435,7 +431,7 @@ static void check_part(const struct diagnosis *d, enum pod_part part,
 		[PART_SYSCTLS] = {"sysctls", "have the values that netclaim has set",
 			"undo that change, or delete the pod"},
 		[PART_NFTABLES] = {"nftables", "netclaim's tables are unchanged",
-			"delete the pod, which then gets the tables again. If the pod loads a firewall, have that replace only its own tables instead of running 'flush ruleset'"},
+			"wait two minutes: the watch restores missing tables and flushed chains. If the difference stays, delete the pod, which then gets the tables again. If the pod loads a firewall, have that replace only its own tables instead of running 'flush ruleset'"},
 	};
 	const char *cure =
 		part == PART_ROUTING && has_lost_ipv6_by_mtu(d) ? NULL : parts[part].cure;
@@ -477,18 +473,14 @@ static void check_description(const struct diagnosis *d)
 {
 	static const struct differences none;
 	const struct link_findings *f = &d->found;
-	const char *of_manager = f->is_compared.v ? NULL : OLDER_MANAGER;
-	const char *of_netnsd = f->netns         ? NULL
-				: f->uninspected ? f->uninspected
-						 : OLDER_MANAGER;
+	const char *of_netnsd = f->netns ? NULL : f->uninspected;
 
 	if (f->is_changing.v) {
 		report_unchecked(d->report, "settings",
 			"netclaim has not finished applying a change to the pod");
 	} else {
-		check_part(d, PART_LINK, &f->differences, of_manager);
-		check_part(d, PART_ROUTING, &f->differences,
-			of_manager ? of_manager : f->uncompared);
+		check_part(d, PART_LINK, &f->differences, NULL);
+		check_part(d, PART_ROUTING, &f->differences, f->uncompared);
 		check_part(
 			d, PART_SYSCTLS, f->netns ? &f->netns->differences : &none, of_netnsd);
 	}

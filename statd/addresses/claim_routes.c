@@ -395,8 +395,8 @@ static bool had_router(
 }
 
 /* A running pod keeps its prefix length, so the gateway of a widened subnet may be outside its own.
- * Its routes must not silently become routes on the link. They get that gateway all the same: if the
- * pod cannot reach it, config_check_reachable() refuses them, and the pod keeps its old routes. */
+ * Its routes must not silently become routes on the link. They get that gateway, which
+ * add_grown_subnets() makes reachable. */
 static void use_distant_gateway(const struct address_pool *pool,
 	const struct device_config *before, struct device_config *config, const char *text,
 	bool is_only_one)
@@ -578,6 +578,35 @@ static void add_discovery_routes(struct device_config *config)
 					.destination = rec_ip_new(destinations[i])});
 }
 
+struct ip_prefix config_grown_subnet(const struct address_pool *pool,
+	const struct device_config *config, const struct address_option *option)
+{
+	const struct ip_prefix subnet = pool_subnet_of(pool, &option->address->prefix);
+
+	if (config_origin(config, option->address) != ORIGIN_RANGE || !subnet.bits ||
+		subnet.length >= option->address->prefix.length)
+		return (struct ip_prefix){};
+	LIST_FOR_EACH (const struct route_option, route, &config->routes)
+		if (!route->gateway && !route->table.v && !route_is_default(route) &&
+			subnet_has(&route->destination->prefix, &subnet))
+			return (struct ip_prefix){};
+	return subnet;
+}
+
+/* A running pod keeps its prefix length, so it gets a route on the link to the rest of its subnet. */
+static void add_grown_subnets(const struct address_pool *pool, struct device_config *config)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses) {
+		const struct ip_prefix subnet = config_grown_subnet(pool, config, option);
+		cleanup_free struct rec_ip *to =
+			subnet.bits ? rec_ip_new(ip_prefix_text(&subnet).s) : NULL;
+
+		if (to && config->routes.n < MAX_LINK_ROUTES)
+			add_route(config, &(struct route_option){.destination = to});
+	}
+}
+
 void routes_describe(const struct address_source *source, const struct device_config *before,
 	struct device_config *config)
 {
@@ -597,6 +626,7 @@ void routes_describe(const struct address_source *source, const struct device_co
 				keep_family(before, v6, config);
 			else
 				add_offered_default(source->offer, v6, config);
+		add_grown_subnets(source->pool, config);
 	}
 	config_use_default_gateways(config);
 	if (source->pool && source->pool->discovery.v)

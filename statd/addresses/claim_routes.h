@@ -54,6 +54,10 @@ bool config_ignores_gateway(const struct device_config *config, const char *gate
 [[nodiscard]] int config_check_routers(
 	const struct device_config *config, const char *source, struct err *err);
 
+/* The subnet that this address of a range now has, if that is wider than its own and the link has no route to it. Else none. */
+struct ip_prefix config_grown_subnet(const struct address_pool *pool,
+	const struct device_config *config, const struct address_option *option);
+
 /* Whether the device has an address of a range whose subnet the pool no longer has. It then keeps its routes of that family. */
 bool config_has_former_subnet(
 	const struct address_pool *pool, const struct device_config *config);

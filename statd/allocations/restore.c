@@ -63,13 +63,9 @@ static void make_way_for(struct statd *s, const struct alloc_row *row)
 
 static void insert_recorded(struct statd *s, const char *claim_uid, struct alloc_row *row)
 {
-	cleanup_buf struct buf key = BUF_INIT;
 	struct err err;
 
 	make_way_for(s, row);
-	/* the filter of a running pod changes also if that cannot be recorded: step_tables.c */
-	if (row->state.v == STATE_ATTACHED && row->link)
-		strlist_add(&s->uncompared, row_key(row, &key));
 	if (table_insert(s->tables.allocations, row, &err) == 0)
 		return;
 	metrics_difference(&s->metrics, DIFFERENCE_HELD_TWICE);
@@ -125,7 +121,8 @@ void restore_begin(struct statd *s)
 		remembered_load(&s->address_turns.remembered, store_dir_fd(s->store), &err) < 0)
 		LOG(WARN, FIELDS(F("err", err.message)),
 			"cannot read the addresses that commands had; those that do not run now may get others");
-	if (s->options->claims_dir && known_routers_load(&s->watch.known, store_dir_fd(s->store), &err) < 0)
+	if (s->options->claims_dir &&
+		known_routers_load(&s->watch.known, store_dir_fd(s->store), &err) < 0)
 		LOG(WARN, FIELDS(F("err", err.message)),
 			"cannot read which routers have answered; one that is dead now is not reported");
 	db_begin(s->tables.db);
@@ -227,8 +224,8 @@ static void remember_from_status(struct statd *s, const struct claim *claim)
 
 	if (s->address_turns.remembered.saved)
 		return;
-	(void)claim_restore(
-		claim, s->config.spec.driver_name, &s->config, remember_row, log_failure, &command);
+	(void)claim_restore(claim, s->config.spec.driver_name, &s->config, remember_row,
+		log_failure, &command);
 	remembered_update(&s->address_turns.remembered, &command.had);
 	remembered_fini(&command.had);
 }
@@ -244,8 +241,9 @@ static void restore_claim(struct statd *s, const json_t *object)
 	}
 	if (is_of_ended_command(s, &claim)) {
 		remember_from_status(s, &claim);
-	} else if (is_to_be_restored(s, claim.metadata->uid) && claim_restore(
-		    &claim, s->config.spec.driver_name, &s->config, add_row, log_failure, s)) {
+	} else if (is_to_be_restored(s, claim.metadata->uid) &&
+		   claim_restore(&claim, s->config.spec.driver_name, &s->config, add_row,
+			   log_failure, s)) {
 		cleanup_free char *name =
 			xasprintf("%s/%s", claim.metadata->namespace, claim.metadata->name);
 

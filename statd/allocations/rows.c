@@ -224,7 +224,7 @@ void row_set_link(struct alloc_row *row, const struct link_place *link)
 	rec_copy(&rec_link_place, row->link, link);
 }
 
-void row_drop_answers(struct alloc_row *row)
+static void drop_answers(struct alloc_row *row)
 {
 	if (row->answers)
 		rec_fini(&rec_udp_answers, row->answers);
@@ -240,11 +240,8 @@ void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *
 		row_set_link(row, NULL);
 		(void)problem_set(row, PROBLEM_FILTER, NULL);
 		free(take_ptr(row->view));
-		row_drop_answers(row);
+		drop_answers(row);
 	}
-	/* the tables stay in a sandbox, which the device may enter again */
-	if (row->filter && !str_equal(id, row->sandbox_id))
-		row->filter->rules.v = row->filter->anti_spoofing.v = 0;
 	free(row->sandbox_id);
 	free(row->pod_if_name);
 	if (!id)

@@ -65,10 +65,10 @@ void row_outdate_files(struct alloc_row *row);
 /* Sets the row's device to a copy of what its manager returned. */
 void row_set_prepared(struct alloc_row *row, const struct device *device);
 void row_set_pod(
-	struct alloc_row *row, const char *uid, const char *name);       /* name may be NULL */
-void row_set_link(struct alloc_row *row, const struct link_place *link); /* NULL: none */
-void row_drop_answers(struct alloc_row *row);
-/* Sets the sandbox and the device's name in it; NULL for both: none. */
+	struct alloc_row *row, const char *uid, const char *name); /* name may be NULL */
+void row_set_link(struct alloc_row *row,
+	const struct link_place
+		*link); /* Sets the sandbox and the device's name in it; NULL for both: none. */
 void row_set_sandbox(struct alloc_row *row, const char *sandbox_id, const char *if_name);
 
 /* Deletes the sandbox, and closes its namespace, unless a row or a goal needs it. */

@@ -5,24 +5,14 @@
 #include "statd/addresses/link_sysctls.h"
 #include "statd/claims/claim.h"
 #include "statd/example/example_claim.h"
+#include "statd/plan/pod_description.h"
 
-enum example_step {
-	TRY_NAMESPACE,
-	TRY_SOCKET,
-	TRY_FILTER,
-	TRY_LINK,
-	TRY_SYSCTLS,
-	TRY_GUARD,
-	TRY_UP,
-	TRY_END
-};
+enum example_step { TRY_NAMESPACE, TRY_SOCKET, TRY_LINK, TRY_APPLY, TRY_UP, TRY_END };
 
 struct example_pod {
 	struct example_node node;
 	const struct manager_type *manager;
 	struct alloc_row row;
-	struct packet_filter packets; /* of the pool */
-	bool has_anti_spoofing;
 	bool has_own_mtu; /* the user wrote the MTU as the network's field mtu */
 	enum example_step step;
 	struct example_outcome outcome; /* without its result and texts */
@@ -182,7 +172,6 @@ void example_pod_cancel(struct example_pod *p)
 	close_fd(&p->fds[0]);
 	close_fd(&p->fds[1]);
 	rec_fini(&rec_alloc_row, &p->row);
-	rec_fini(&rec_packet_filter, &p->packets);
 	free(p->untried);
 	free(p);
 }
@@ -211,8 +200,14 @@ static bool has_all_addresses(const struct device_config *config)
 static void on_step_done(void *ctx, const struct err *err, const void *result, int *fds)
 {
 	struct example_pod *p = ctx;
+	const struct netns_applied *applied = result;
+	struct err of_part;
 
 	p->call = NULL;
+	if (!err && p->step == TRY_APPLY)
+		err = part_error(applied->sysctls, &of_part);
+	for (size_t i = 0; !err && p->step == TRY_APPLY && i < applied->tables.n; i++)
+		err = part_error(&applied->tables.v[i], &of_part);
 	if (err) {
 		const bool is_refusal = p->step > TRY_SOCKET && conn_of_step(p) &&
 					err->kind != ERR_BUSY && err->kind != ERR_DEADLINE;
@@ -222,8 +217,9 @@ static void on_step_done(void *ctx, const struct err *err, const void *result, i
 	}
 	if (p->step <= TRY_SOCKET)
 		p->fds[p->step] = take_fd(&fds[0]);
-	if (p->step == TRY_LINK) {
-		const struct device_try_result *tried = result;
+	if (p->step == TRY_LINK && ((const struct device_attach_result *)result)->tried) {
+		const struct device_try_result *tried =
+			((const struct device_attach_result *)result)->tried;
 
 		p->untried = xstrdup_opt(tried->untried);
 		p->outcome.has_device = true;
@@ -240,36 +236,11 @@ static void call_peer(struct example_pod *p, enum api_method method, const void 
 		p->node.loop, conn_of_step(p), method, request, p->fds, 0, on_step_done, p);
 }
 
-static void add_addresses_of(const struct device_config *config, struct strlist *to)
-{
-	LIST_FOR_EACH (
-		const struct address_option, address, &config_interface(config)->addresses)
-		strlist_add(to, address->address->text);
-}
-
-static void try_filter(struct example_pod *p, const char *if_name)
-{
-	struct packet_filter filters[2];
-	struct netns_filter request = {.name = if_name, .filters.v = filters};
-
-	if (!p->row.config)
-		return;
-	if (packet_filter_field(&p->packets))
-		filters[request.filters.n++] = p->packets;
-	if (packet_filter_field(&p->row.config->packets))
-		filters[request.filters.n++] = p->row.config->packets;
-	strlist_add(&request.links, if_name);
-	add_addresses_of(p->row.config, &request.addresses);
-	if (request.filters.n > 0)
-		call_peer(p, API_NETNS_FILTER, &request);
-	strlist_fini(&request.links);
-	strlist_fini(&request.addresses);
-}
-
 static void try_link(struct example_pod *p, const char *if_name)
 {
-	struct device_attach request =
-		attach_request(p->step == TRY_UP ? ATTACH_BRING_UP : ATTACH_ENTER);
+	struct device_attach request = {
+		.stage = {p->step == TRY_UP ? ATTACH_BRING_UP : ATTACH_DOWN, true},
+		.is_trial = {true, true}};
 	struct bare_config bare;
 	struct device_alloc alloc = {.device = p->row.prepared,
 		.claim_uid = p->row.claim_uid,
@@ -279,35 +250,37 @@ static void try_link(struct example_pod *p, const char *if_name)
 
 	if (config_driver(p->row.config)) /* for the pool's settings of VFIO */
 		alloc.config->learnt = p->row.config->learnt;
-	if (p->step == TRY_LINK)
-		attach_keep_down(&request);
 	request.allocation = &alloc;
 	request.if_name = if_name;
 	request.sandbox_id = p->row.claim_uid;
-	call_peer(p, API_DEVICE_TRY, &request);
+	call_peer(p, API_DEVICE_ATTACH, &request);
 }
 
-static void try_sysctls(struct example_pod *p, const char *if_name)
+/* The row may be that of a running pod. A pod also starts without the limit of its bandwidth. */
+static void try_tables(struct example_pod *p, const char *if_name)
 {
-	struct netns_sysctl request = {.if_name = if_name};
+	cleanup_pod_description struct pod_description d;
+	struct netns_sysctl sysctls = {.if_name = if_name};
+	struct pod_table room[POD_TABLE_MAX];
+	struct alloc_row row = p->row;
+	struct netns_apply request = {};
+	unsigned kinds = 0;
 
-	link_sysctls(&p->row, &request);
-	if (request.settings.n > 0)
-		call_peer(p, API_NETNS_SYSCTL, &request);
-	free(request.settings.v);
+	row.sandbox_id = NULL;
+	row.link = NULL;
+	row.consumed_capacity = (struct strmap){};
+	pod_describe(&p->node.config->spec.pools, p->node.tables, &row, false, &d);
+	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)
+		kinds |= pod_table_has_rules(&d.tables[kind]) ? TABLE_BIT(kind) : 0;
+	link_sysctls(&row, &sysctls);
+	request.sysctls = sysctls.settings.n > 0 ? &sysctls : NULL;
+	request.tables = pod_tables_of(&d, kinds, room);
+	if (request.sysctls || kinds)
+		call_peer(p, API_NETNS_APPLY, &request);
+	free(sysctls.settings.v);
 }
 
-static void try_guard(struct example_pod *p, const char *if_name)
-{
-	struct netns_guard request = {.if_name = if_name, .anti_spoofing = {true, true}};
-
-	add_addresses_of(p->row.config, &request.addresses);
-	if (p->has_anti_spoofing)
-		call_peer(p, API_NETNS_GUARD, &request);
-	strlist_fini(&request.addresses);
-}
-
-/* NULL if nothing can be tried. A function on vfio-pci gets no link, but device.try requires a name. */
+/* NULL if nothing can be tried. A function on vfio-pci gets no link, but a trial requires a name. */
 static const char *if_name_to_try(const struct example_pod *p)
 {
 	if (!p->row.config || p->row.config->bond)
@@ -326,12 +299,8 @@ static void take_step(struct example_pod *p)
 		else if (p->step == TRY_SOCKET)
 			call_peer(p, API_NETNS_SOCKET,
 				&(struct netns_socket){.protocol = {NETNS_ROUTE, true}});
-		else if (p->step == TRY_FILTER)
-			try_filter(p, if_name);
-		else if (p->step == TRY_SYSCTLS)
-			try_sysctls(p, if_name);
-		else if (p->step == TRY_GUARD)
-			try_guard(p, if_name);
+		else if (p->step == TRY_APPLY)
+			try_tables(p, if_name);
 		else
 			try_link(p, if_name);
 		if (p->call)
@@ -346,15 +315,10 @@ static struct example_pod *new_example(const struct example_node *node, const ch
 	const char *manager, example_done *done, void *ctx)
 {
 	const struct network *network = LIST_FIND(&node->config->spec.networks, name, name);
-	const struct pool *pool = pool_of_example(node, name);
-	struct example_pod *p = NEW(struct example_pod, .node = *node,
-		.manager = manager_type_parse(manager),
-		.has_anti_spoofing = pool_guards(pool) != 0,
+
+	return NEW(struct example_pod, .node = *node, .manager = manager_type_parse(manager),
 		.has_own_mtu = network && !config_interface(network->pool.parameters)->mtu.set,
 		.fds = {-1, -1}, .done = done, .ctx = ctx);
-
-	rec_copy(&rec_packet_filter, &p->packets, &pool->packets);
-	return p;
 }
 
 static void take_first_step(struct example_pod *p)

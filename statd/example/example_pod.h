@@ -4,7 +4,7 @@
 /*
  * Finds out whether a pod of a network or pool could start on this node, without giving it a device.
  *
- *	plan the claim ─▶ new namespace ─▶ filter ─▶ device.try ─▶ sysctls ─▶ antiSpoofing ─▶ device.try, up
+ *	plan the claim ─▶ new namespace ─▶ device.attach, down ─▶ netns.apply ─▶ device.attach, up
  *
  * These are the plan and the calls of a real pod. The manager checks the real parent, and creates a stand-in for the link
  * (common/manager/link_stand_in.h). So no packet leaves, and neither the host nor a table of statd changes. What only the

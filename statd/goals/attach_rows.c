@@ -15,7 +15,8 @@
 #include "statd/plan/claim_names.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/findings.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
+#include "statd/observer/observer.h"
 #include "statd/upkeep/renewals.h"
 #include "statd/upkeep/settle.h"
 #include "statd/steps/steps.h"
@@ -223,17 +224,16 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 
 	if (!row_needs_attach(row))
 		return 0;
+	if (g->sandbox->netns_fd < 0 &&
+		(row->sandbox_id || row->problem || row->state.v == STATE_HELD))
+		g->sandbox->may_have_tables = true;
 	if (row_is_unfinished(row))
 		return err_set(err, ERR_UNAVAILABLE,
 			"device %s of claim %s/%s is held, but not prepared", row->device_name,
 			row->claim_namespace, row->claim_name);
 	if (is_attached(g, row) || is_in_place(g, key, row)) {
-		/* its manager needs a socket in the namespace, which statd has only now */
-		if (!is_attached(g, row) && config_has_addresses(row->config))
-			settle_suspect(g->s, row->claim_uid, key);
-		if (!is_attached(g, row) &&
-			(row_has_tables_in_pod(row) || strlist_has(&g->s->uncompared, key)))
-			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_TABLES);
+		if (!is_attached(g, row))
+			observer_resume(g->s, key);
 		if (!is_attached(g, row) && row_is_behind(g->s, row))
 			settle_soon(g->s, row->claim_uid)->chores |= DUE(STEP_UPDATE);
 		if (row->is_inspection_due.v)
@@ -243,7 +243,7 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 	}
 	if (check_name(g, row, err) < 0 || check_members(g->s, row, err) < 0)
 		return -1;
-	if (row_is_in_a_sandbox(row) && strcmp(row->sandbox_id, g->sandbox->id) != 0)
+	if (row_is_in_a_sandbox(row) && !str_equal(row->sandbox_id, g->sandbox->id))
 		LOG(INFO, FIELDS(F("pod", row->pod_uid), F("sandbox", row->sandbox_id)),
 			"a new sandbox replaces this one; detaching its devices first");
 	(void)attach_rows_add(g, key);
@@ -327,11 +327,12 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
 	row_end_loss(g, a, &row);
 	if (a->stage != LINK_IN_USE)
-		inspection_start(g->s, a->key, &row);
+		inspection_start(g->s, a->key, &row, a->waits_for == LINK_WAIT_CARRIER);
 	else if (row.is_inspection_due.v)
 		inspection_resume(g->s, a->key);
 	if (a->stage == LINK_IN_USE && config_has_addresses(row.config))
-		settle_suspect(g->s, row.claim_uid, a->key); /* for the watch, as above */
+		settle_suspect(g->s, row.claim_uid,
+			a->key); /* its manager needs a socket in the pod */
 	if (carrier_follow(g->s, &row))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	row.is_lease_new = (struct rec_bool){};

@@ -12,7 +12,7 @@
 #include "common/base/log.h"
 #include "statd/allocations/given_files.h"
 #include "statd/goals/audit.h"
-#include "statd/upkeep/follow.h"
+#include "statd/observer/observer.h"
 #include "statd/upkeep/settle.h"
 
 struct handover {
@@ -53,8 +53,8 @@ static void apply_verdict(struct statd *s, const char *key, const struct restore
 		set_restore_problem(&row, NULL);
 		note_in_place(s, key, &row, v);
 		/* without the namespace, the runtime's attach does that */
-		if (row_has_tables_in_pod(&row) && row_is_attached(s, &row, row.sandbox_id))
-			settle_soon(s, row.claim_uid)->chores |= DUE(STEP_TABLES);
+		if (row_is_attached(s, &row, row.sandbox_id))
+			observer_resume(s, key);
 	} else {
 		struct err problem;
 

@@ -18,7 +18,6 @@
 #include "common/base/log.h"
 #include "statd/goals/audit.h"
 #include "statd/upkeep/follow.h"
-#include "statd/upkeep/inspection.h"
 #include "statd/goals/repair.h"
 #include "statd/upkeep/settle.h"
 #include "statd/steps/steps.h"
@@ -76,26 +75,18 @@ static const struct {
 	[STEP_DELETE] = {step_delete, 0},
 	[STEP_CHECK] = {step_check, NEEDS_LANE},
 	[STEP_BEGIN_ATTACH] = {step_begin_attach, 0},
-	[STEP_FILTER] = {step_filter, NEEDS_LANE},
+	[STEP_APPLY] = {step_apply, NEEDS_LANE},
 	[STEP_ATTACH] = {step_attach, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_UPDATE] = {step_update, NEEDS_LANE},
-	[STEP_TABLES] = {step_tables, NEEDS_LANE},
-	[STEP_SYSCTL] = {step_sysctl, 0},
-	[STEP_GUARD] = {step_guard, NEEDS_LANE},
 	[STEP_UP] = {step_up, NEEDS_LANE},
 	[STEP_PAUSE] = {step_pause, 0},
 	[STEP_PROBE] = {step_probe, NEEDS_LANE},
-	[STEP_ANSWERS] = {step_answers, NEEDS_LANE},
 	[STEP_RDMA_SOCKET] = {step_socket, 0},
 	[STEP_RDMA] = {step_rdma, NEEDS_RECORD | NEEDS_LANE},
 	[STEP_LOOK_FOR] = {step_look_for, NEEDS_LANE},
 	[STEP_VERIFY] = {step_verify, NEEDS_LANE},
 	[STEP_MEND] = {step_mend, NEEDS_LANE},
-	[STEP_FIND_LOST] = {step_find_lost, TRIES_RECORD | NEEDS_LANE},
-	[STEP_PROBE_LOST] = {step_probe_lost, 0},
-	[STEP_RESTORE_LOST] = {step_restore_lost, NEEDS_LANE},
 	[STEP_WATCH] = {step_watch, NEEDS_LANE},
-	[STEP_INSPECT] = {step_inspect, NEEDS_LANE},
 	[STEP_RESUME] = {step_resume, 0},
 	[STEP_FILES] = {step_files, 0},
 	[STEP_READ] = {step_of_kind, 0},
@@ -168,6 +159,8 @@ static void end(struct goal *g)
 			"the record of a claim is not up to date");
 	queue_leave(g);
 	settle_after(g);
+	if (g->has_changed_row)
+		settle_tables(g);
 	repair_after(g);
 	g->type->end(g);
 	statd_job_end(s);

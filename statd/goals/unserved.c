@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/goals/unserved.h"
 
+#include "common/wire/api_diagnosis.h"
 #include "common/base/log.h"
 #include "statd/config/networks.h"
 #include "statd/goals/requests.h"
@@ -86,7 +87,7 @@ static void refuse_sandbox(
 static void on_counted(
 	void *ctx, const struct err *failure, const void *result, int *fds UNUSED)
 {
-	const struct netns_count *count = result;
+	const struct netns_findings *count = result;
 	struct counting *c = ctx;
 	cleanup_free char *names = strlist_join(&c->unserved, ", ");
 	struct err err;
@@ -95,7 +96,7 @@ static void on_counted(
 		(void)err_set(&err, ERR_UNAVAILABLE, "counting the pod's interfaces: %s",
 			failure ? failure->message : "statd stops");
 		rpc_reply_err(c->call, &err);
-	} else if (count->links.v > (int64_t)c->unserved.n) { /* one is the cluster's */
+	} else if (count->n_links.v > (int64_t)c->unserved.n) { /* one is the cluster's */
 		attach_start(c->s, c->call, &c->pod, &c->netns_fd);
 	} else {
 		(void)err_set(&err, ERR_INVALID,
@@ -145,6 +146,7 @@ void unserved_check(
 	c = NEW(struct counting, .s = s, .call = call, .netns_fd = take_fd(netns_fd),
 		.unserved = unserved);
 	rec_copy(api_method_info(API_POD_ATTACH)->request, &c->pod, pod);
-	(void)rpc_start(s->loop, netnsd, API_NETNS_COUNT, &(struct empty){}, &c->netns_fd, 0,
-		on_counted, c);
+	(void)rpc_start(s->loop, netnsd, API_NETNS_READ,
+		&(struct netns_read){.counts_links = {true, true}}, &c->netns_fd, 0, on_counted,
+		c);
 }

@@ -44,6 +44,7 @@ struct statd_life {
 
 enum statd_socket { SOCKET_MANAGER, SOCKET_FRONT, SOCKET_QUERY, SOCKET_MAX };
 
+struct allocation;
 struct goal;
 struct node_claim;
 struct run;
@@ -54,41 +55,43 @@ struct traffic;
 struct lane {
 	struct goal *owner;
 	struct goal *urgent, *late, *others; /* that wait for it */
-	bool was_late;                /* the last of those that are not urgent */
-	bool has_called;              /* the owner has had its turn */
-	bool is_stalled;              /* the manager's last call passed its deadline */
+	bool was_late;                       /* the last of those that are not urgent */
+	bool has_called;                     /* the owner has had its turn */
+	bool is_stalled;                     /* the manager's last call passed its deadline */
 };
 
 struct goals {
 	void (*run)(struct goal *g); /* the runner */
-	size_t n_attaches;           /* that have not ended */
+	void (*observe)(
+		struct goal *g, struct allocation *a); /* for a settle: observer/observer.c */
+	size_t n_attaches;                             /* that have not ended */
 	struct node_claim *claims;
 	struct goal *ready;
 	uv_timer_t timer; /* runs the ready goals */
 	struct lane lanes[MANAGERS_MAX];
 	struct goal *audits[MANAGERS_MAX]; /* that have not asked their manager yet */
 	struct retries retries;
-	struct inspection *inspections; /* by the key of a row */
-	/* Pools with a change whose pods have ended before its verdict, and the end of that wait: upkeep/inspection.c. */
+	/* Pools with a change whose pods have ended before its verdict, and the end of that wait: observer/inspection.c. */
 	struct strlist unjudged;
 	struct retry unjudged_alarm;
-	struct upkeep *upkeeps; /* by the key of a row: upkeep/restore.c */
-	struct retry lease_alarm; /* runs while nothing renews a lease: renewals.c */
+	struct retry lease_alarm;     /* runs while nothing renews a lease: renewals.c */
 	struct retry lease_end_alarm; /* at the end of the first lease */
 };
 
-/* See upkeep/watch.h. */
+/* See observer/observer.h. */
 struct watch {
-	struct watched *all;   /* by the key of their rows */
-	struct watched *queue; /* in the order of their next looks */
-	struct retry alarm;
+	struct observed_pod *pods;
+	struct observed_pod *waiting; /* for one of the observations under way to end */
+	void (*on_alarm)(struct retry *alarm); /* of a pod */
+	struct observed_link *links;  /* by the key of their rows */
+	uint64_t resumed_ms;     /* when the last link from before a restart has its turn */
 	struct retry turn_alarm; /* once in the interval, for the routers */
 	unsigned n_turns;
 	struct table_watch *rows;
 	struct known_routers known;
 	bool has_read_status;       /* known has the routers of the NodeConfig's status */
-	unsigned n_added;           /* to the queue, since the start */
-	size_t n_running;           /* looks that netnsd has not answered yet */
+	unsigned n_added;           /* pods, since the start */
+	size_t n_running;           /* observations */
 	uint64_t n_looks, n_probes; /* since the start */
 };
 
@@ -97,7 +100,7 @@ struct offer {
 	/* now_ms() from which draplugind, or nrihookd, counts as away; 0: it is registered */
 	uint64_t kubelet_away_ms, runtime_away_ms;
 	uint64_t unready_ms; /* the same for a statd that is not ready yet */
-	bool is_open; /* slices are published */
+	bool is_open;        /* slices are published */
 };
 
 /* See offer/examples.h. */
@@ -130,12 +133,12 @@ struct statd {
 	struct config_file config_file;
 	bool configured; /* config is valid, and store exists */
 	/* what of a changed configuration is not applied, see reconfigure.c */
-	char *wanted_driver; /* another driverName; NULL: none */
-	struct strlist empty_pools; /* as they were last logged */
+	char *wanted_driver;          /* another driverName; NULL: none */
+	struct strlist empty_pools;   /* as they were last logged */
 	char *refusals[MANAGERS_MAX]; /* by role: why a manager refuses its section, or NULL */
 	unsigned n_configuring;       /* calls of manager.configure that are under way */
 	struct rpc_call *reload_call; /* waits for these calls; NULL: none does */
-	char *waiting;   /* what the start waits for, for people; NULL: nothing */
+	char *waiting;                /* what the start waits for, for people; NULL: nothing */
 	struct cluster cluster;
 	struct events events;
 	struct history history;
@@ -150,20 +153,21 @@ struct statd {
 	struct strlist broken; /* UIDs of claims whose records cannot be read */
 	struct address_turns address_turns;
 	struct service_subnets service_subnets;
-	struct retry plugins_retry; /* while a plugin of an address pool is not installed */
+	struct retry plugins_retry;   /* while a plugin of an address pool is not installed */
 	struct strmap broken_devices; /* devices in those records -> UID of the claim */
 	struct status_queue status;
 	struct run *runs;
 	struct waiting_command *waiting_commands;
 	struct sandboxes sandboxes;
 	struct peers peers;
-	struct rpc_conn *sleepers[MANAGERS_MAX]; /* by role: of a manager that is not enabled, or NULL */
-	int socket_fds[SOCKET_MAX]; /* until the sockets are served */
+	struct rpc_conn *
+		sleepers[MANAGERS_MAX]; /* by role: of a manager that is not enabled, or NULL */
+	int socket_fds[SOCKET_MAX];     /* until the sockets are served */
 	struct rpc_server *servers[SOCKET_MAX];
 	struct query_watch *query_watches;
 	int64_t started_ms; /* wall clock */
-	size_t n_jobs;      /* goals that are queued or run, and other work; a stop waits for them */
-	bool ready;         /* both tables are initialised, and the fronts are notified */
+	size_t n_jobs; /* goals that are queued or run, and other work; a stop waits for them */
+	bool ready;    /* both tables are initialised, and the fronts are notified */
 	bool stopping;
 	bool is_restart; /* an earlier statd has left its sockets, which a boot removes */
 	const struct statd_life *life;
@@ -181,14 +185,16 @@ struct statd {
 	struct offer offer;
 	struct examples_of_node examples;
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
-	struct retry space_retry; /* runs while the state directory is full, or a record is out of date */
+	struct retry
+		space_retry; /* runs while the state directory is full, or a record is out of date */
 	struct strlist unrecorded; /* UIDs of the claims whose record could not be written */
-	struct strlist uncompared; /* keys of rows whose filter is known only from their record */
 	struct retry health_retry;
-	uint64_t failures_due_ms; /* now_ms() until which status/failing_pods.c withholds a change; 0: none */
+	uint64_t
+		failures_due_ms; /* now_ms() until which status/failing_pods.c withholds a change; 0: none */
 	struct metrics metrics;
 	struct metrics_endpoint *metrics_endpoint; /* NULL: metrics are not served */
-	struct diagnosis *diagnoses; /* netnsd reads the pod of the first one, and the others wait */
+	struct diagnosis
+		*diagnoses; /* netnsd reads the pod of the first one, and the others wait */
 	struct traffic *traffic; /* the reading of counters that is under way; NULL: none */
 };
 

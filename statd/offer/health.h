@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+/* The health of devices, as the kubelet shows it for a pod. */
+
 #include "statd/node/node.h"
 
 /* Reports the health of all devices to draplugind, for the kubelet, unless it has had the same report. ctx is the

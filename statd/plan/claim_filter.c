@@ -4,8 +4,6 @@
 #include "common/base/quantity.h"
 #include "statd/claims/claim_bond.h"
 
-#define OF_CLAIM_ALONE 1 /* in place of the hash of a pool's filter */
-
 static const char *field_of_claim(const struct device_config *config)
 {
 	return config ? packet_filter_field(&config->packets) : NULL;
@@ -58,7 +56,7 @@ bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *ro
 	       !pool_of(pools, row);
 }
 
-struct row_filter filter_present(const struct alloc_row *row)
+struct row_filter filter_of_row(const struct alloc_row *row)
 {
 	return row->filter ? *row->filter : (struct row_filter){};
 }
@@ -67,7 +65,7 @@ static int64_t guards_of(const struct pool_list *pools, const struct alloc_row *
 {
 	const struct pool *pool = pool_of(pools, row);
 
-	if (filter_is_unknown(pools, row) && filter_present(row).anti_spoofing.set)
+	if (filter_is_unknown(pools, row) && filter_of_row(row).anti_spoofing.set)
 		return learnt_of(row->config)->guards_only_mac.v ? GUARDS_MAC : GUARDS_ALL;
 	return pool_guards(pool);
 }
@@ -90,11 +88,10 @@ struct row_filter filter_wanted(
 	wanted.anti_spoofing = (struct rec_int){guards, guards != 0};
 	if (pool && pool->packets_hash)
 		wanted.rules = (struct rec_int){pool->packets_hash, true};
-	else if (filter_is_unknown(pools, row) && filter_present(row).rules.v)
-		wanted.rules = row->filter->rules;
-	else if (field_of_claim(row->config) ||
-		 (filter_is_unknown(pools, row) && (!row->filter || row->filter->rules.set)))
-		wanted.rules = (struct rec_int){OF_CLAIM_ALONE, true};
+	else if (filter_is_unknown(pools, row) && (!row->filter || row->filter->rules.set))
+		wanted.rules = (struct rec_int){filter_of_row(row).rules.v, true};
+	else if (field_of_claim(row->config))
+		wanted.rules = (struct rec_int){RULES_OF_CLAIM, true};
 	return wanted;
 }
 
@@ -111,30 +108,11 @@ struct rec_int filter_bandwidth(const struct alloc_row *row)
 	return (struct rec_int){(int64_t)bits.whole, true};
 }
 
-const char *filter_link_name(const struct alloc_row *row, char out[static BOND_NAME_SIZE])
+bool filter_is_behind(
+	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *row)
 {
-	return config_is_member(row->config) ? config_member_name(row->config, out)
-					     : plan_if_name(row->config, row->prepared);
-}
+	const struct row_filter wanted = filter_wanted(pools, tables, row),
+				known = filter_of_row(row);
 
-bool filter_has_guard_table(const struct alloc_row *row)
-{
-	return filter_bandwidth(row).set ||
-	       (filter_present(row).anti_spoofing.set &&
-		       (!config_is_member(row->config) || config_is_first_member(row->config)));
-}
-
-struct netns_verify filter_expected_tables(
-	const struct alloc_row *row, char member[static BOND_NAME_SIZE])
-{
-	const bool has_answers =
-		row->answers && row->answers->addresses.n > 0 && !row->answers->is_due.v;
-	const bool has_fence = row->answers && row->answers->fence.v && !row->answers->is_due.v;
-
-	return (struct netns_verify){
-		.filter = filter_present(row).rules.v ? filter_link_name(row, member) : NULL,
-		.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL,
-		.answers = {has_answers, has_answers},
-		.fence = {has_fence, has_fence},
-	};
+	return !rec_equal(&rec_row_filter, &wanted, &known);
 }

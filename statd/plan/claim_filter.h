@@ -20,18 +20,14 @@
  * one cannot get any. */
 bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *row);
 
-/* The value that row->filter has when the tables in the sandbox are up to date. */
+/* The value that row->filter is to have. Its rules are 0 if the pool has gone before the row knew them. */
 struct row_filter filter_wanted(const struct pool_list *pools, const struct tables *tables,
 	const struct alloc_row *row);
 /* row->filter, or an unset one. */
-struct row_filter filter_present(const struct alloc_row *row);
+struct row_filter filter_of_row(const struct alloc_row *row);
+/* Whether these two differ. */
+bool filter_is_behind(const struct pool_list *pools, const struct tables *tables,
+	const struct alloc_row *row);
 
 /* The bits per second that the row's share has booked; unset: none. */
 struct rec_int filter_bandwidth(const struct alloc_row *row);
-/* Whether the row has a table of netns.guard. The antiSpoofing table of a bond belongs to its first member. */
-bool filter_has_guard_table(const struct alloc_row *row);
-/* The name of the device's own link in the pod, which its table has. Returns out or a text of the row. */
-const char *filter_link_name(const struct alloc_row *row, char out[static BOND_NAME_SIZE]);
-/* The tables that the row's pod must have at present. The result borrows from the row and from member. */
-struct netns_verify filter_expected_tables(
-	const struct alloc_row *row, char member[static BOND_NAME_SIZE]);

@@ -241,8 +241,6 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 			continue;
 		if (strcmp(path, "ingress") != 0 && strcmp(path, "egress") != 0)
 			strlist_add_once(&row_change(row)->paths, path);
-		else if (row->filter)
-			row->filter->rules.v = 0;
 	}
 	if (!strlist_has_same(&learnt_of(row->config)->routers, &learnt_of(config)->routers))
 		strlist_add_once(&row_change(row)->paths, CHANGE_ROUTER);
@@ -258,9 +256,6 @@ void follow_change(struct alloc_row *row, struct device_config *config)
 	change_sysctls(row, config);
 	if (row->change)
 		change_lists(row->change, row->config, config);
-	/* the allowed sources depend on autoconf and on proxy neighbors */
-	if (row->change && row->filter)
-		row->filter->anti_spoofing.v = 0;
 	rec_fini(&rec_device_config, row->config);
 	*row->config = *config;
 	*config = (struct device_config){};

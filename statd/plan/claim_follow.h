@@ -23,8 +23,7 @@ struct address_source source_of_row(
 [[nodiscard]] int follow_describe(const struct node_config_spec *spec,
 	const struct alloc_row *row, struct device_config *ret, struct err *err);
 
-/* Moves *config into the row, and adds the differences to row->change. Filters that depend on them
- * will be set again. */
+/* Moves *config into the row, and adds the differences to row->change. */
 void follow_change(struct alloc_row *row, struct device_config *config);
 /* Adds all IPv6 sysctls of the link to row->change. */
 void follow_ipv6_reset(struct alloc_row *row);

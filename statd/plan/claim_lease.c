@@ -52,3 +52,10 @@ void plan_learn_clients(struct plan *plan, const struct address_pool_list *pools
 				(struct rec_bool){returns, true};
 	}
 }
+
+bool lease_is_over(const struct alloc_row *row)
+{
+	const struct rec_int end = learnt_of(row->config)->lease_end;
+
+	return config_withholds_lease(row->config) && end.set && end.v == 0;
+}

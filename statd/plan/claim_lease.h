@@ -15,3 +15,5 @@ bool plan_needs_owner(const struct plan *plan, const struct address_pool_list *p
 bool pod_is_of_stateful_set(const json_t *pod);
 /* Adds to what is learnt of each device that gets a lease. returns: a successor has the same name. */
 void plan_learn_clients(struct plan *plan, const struct address_pool_list *pools, bool returns);
+/* Whether the address is withheld because a server has refused it, or its lease has expired. */
+bool lease_is_over(const struct alloc_row *row);

@@ -119,6 +119,23 @@ char *row_outdated_address(const struct node_config *config, const struct alloc_
 	return NULL;
 }
 
+char *row_outdated_subnet(const struct node_config *config, const struct alloc_row *row,
+	const struct device_config *described)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(described)->addresses) {
+		const struct ip_prefix subnet = config_grown_subnet(
+			source_of_row(&config->spec, row).pool, described, option);
+
+		if (subnet.bits)
+			return xasprintf(
+				"%s now has the subnet %s, but the pod has the address %s and routes that netclaim may not change",
+				title_of_source(config, row).s, ip_prefix_text(&subnet).s,
+				option->address->text);
+	}
+	return NULL;
+}
+
 char *row_has_gateways_address(const struct node_config_spec *spec, const struct alloc_row *row)
 {
 	const struct address_source source = source_of_row(spec, row);

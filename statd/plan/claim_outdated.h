@@ -13,6 +13,9 @@
 #include "statd/claims/claim.h"
 
 char *row_outdated_address(const struct node_config *config, const struct alloc_row *row);
+/* described: the parameters that the row is to have. */
+char *row_outdated_subnet(const struct node_config *config, const struct alloc_row *row,
+	const struct device_config *described);
 /* If the pod has an address from a range that is now a gateway, it gets the routed packets of the other pods. */
 char *row_has_gateways_address(
 	const struct node_config_spec *spec, const struct alloc_row *row);

@@ -254,11 +254,13 @@ static void take_probe_answer(
 	const char *mac = strmap_get(&found->answers, q->address);
 
 	order->result.has_probed = true;
+	order->result.has_stack |= found->has_stack.v;
 	if (mac)
 		strmap_set(&order->result.rivals, q->address, mac);
 	if (strlist_has(&found->unasked, q->address))
 		str_replace(&order->result.why_unprobed, found->why_unasked);
-	if (mac || order->result.why_unprobed || ++q->dialog.n_sent >= order->request.n_tries)
+	if (mac || order->result.why_unprobed || found->has_stack.v ||
+		++q->dialog.n_sent >= order->request.n_tries)
 		q->result = mac ? HOP_RESULT_ANSWERS : HOP_RESULT_SILENT;
 }
 
@@ -373,7 +375,8 @@ static void send_questions(struct probe_order *order, const struct alloc_row *ro
 	const int netns_fd = sandbox_netns(&s->sandboxes, row->sandbox_id);
 	struct netns_ask request = {.if_name = row->pod_if_name,
 		.shares_mac = row->prepared->shares_mac,
-		.spares_siblings = {order->request.spares_siblings, true}};
+		.spares_siblings = {order->request.spares_siblings, true},
+		.spares_stack = {order->request.spares_stack, order->request.spares_stack}};
 	enum api_method method = API_NETNS_ASK;
 
 	if (row->link && !config_is_member(row->config))
@@ -396,6 +399,8 @@ static void send_questions(struct probe_order *order, const struct alloc_row *ro
 	order->port->served_ms[order->request.urgency] = now;
 	order->loan = budget_take(budget, (unsigned)request.packets.n,
 		now + api_method_info(method)->deadline_ms);
+	if (order->request.spares_stack && order->request.n_tries == 0)
+		request.packets.n = 0;
 	order->call = rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), method, &request,
 		method == API_NETNS_ASK ? &netns_fd : NULL, 0, on_answers, order);
 	free(request.packets.v);

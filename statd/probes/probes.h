@@ -20,9 +20,10 @@ struct probe_request {
 	 * them. */
 	struct strlist addresses;
 	bool probes;
-	unsigned n_tries;      /* of each probe, until a host answers */
-	bool spares_siblings;  /* as in struct netns_ask */
-	const char *proxy_mac; /* whose answers are no conflict; may be NULL */
+	unsigned
+		n_tries; /* of each probe, until a host answers; 0: netnsd only looks for a stack */
+	bool spares_siblings, spares_stack; /* as in struct netns_ask */
+	const char *proxy_mac;              /* whose answers are no conflict; may be NULL */
 	/* With answers true, a hop is not asked. With false, the link is a suspect (struct hop_listener). mac is a hint. */
 	struct next_hops hops;
 	uint64_t since_ms; /* what other links have heard before does not count */
@@ -35,7 +36,7 @@ struct probe_request {
 };
 
 struct probe_result {
-	bool has_probed;
+	bool has_probed, has_stack;
 	struct strmap rivals;  /* address -> MAC address of the answer */
 	char *why_unprobed;    /* NULL: all addresses could be probed */
 	struct next_hops hops; /* answers is unset for a hop that could not be asked */

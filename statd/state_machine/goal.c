@@ -35,7 +35,7 @@ void goal_reset(struct goal *g, uint64_t due)
 	err_clear(&g->err);
 	err_clear(&g->cause);
 	g->due = due;
-	g->gets_other_address = false;
+	g->gets_other_address = g->has_changed_row = false;
 	g->peer = g->silent = PEER_NONE;
 }
 
@@ -99,7 +99,7 @@ void goal_drop_allocations(struct goal *g)
 		free(a->declined);
 		strlist_fini(&a->cached);
 		strmap_fini(&a->heard);
-		strlist_fini(&a->lost.addresses);
+		strlist_fini(&a->lost);
 	}
 	free(take_ptr(g->allocations.v));
 	g->allocations.n = g->allocations.max = 0;
@@ -135,7 +135,7 @@ bool allocation_put(struct goal *g, struct allocation *a, struct alloc_row *row)
 	}
 	if (!row_put(g->s, row))
 		return false;
-	a->claim->is_record_due = true;
+	a->claim->is_record_due = g->has_changed_row = true;
 	return true;
 }
 

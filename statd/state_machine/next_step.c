@@ -24,7 +24,6 @@ enum phase {
 	PHASE_BEGIN_ATTACH,
 	PHASE_ATTACH,
 	PHASE_PROBE,
-	PHASE_ANSWERS,
 	PHASE_RDMA,
 	PHASE_FILES,
 	PHASE_NONE,
@@ -109,7 +108,7 @@ static struct wish toward_prepared(
 static struct wish toward_attached(
 	const struct goal_view *goal, const struct allocation_view *a)
 {
-	const struct wish entering = first_due(a->due, PHASE_ATTACH, STEP_FILTER, STEP_UP);
+	const struct wish entering = first_due(a->due, PHASE_ATTACH, STEP_APPLY, STEP_UP);
 
 	if (a->place == PLACE_OTHER || a->place == PLACE_VISIT)
 		return leave(a);
@@ -128,14 +127,15 @@ static struct wish toward_attached(
 		return repeated(a, PHASE_ATTACH, STEP_RECOVER);
 	if (a->due & DUE(STEP_RDMA) && a->is_rdma_first)
 		return rdma(a, PHASE_ATTACH);
-	if (entering.phase != PHASE_NONE)
+	if (a->due & (DUE(STEP_ATTACH) | DUE(STEP_UPDATE) | DUE(STEP_UP)))
 		return entering;
+	if (a->due &
+		DUE(STEP_APPLY)) /* when all links are up, so the pod's tables are written once */
+		return (struct wish){PHASE_PROBE, STEP_APPLY};
 	if (a->due & DUE(STEP_PROBE))
 		return first_due(a->due, PHASE_PROBE, STEP_PAUSE, STEP_PROBE);
 	if (a->due & DUE(STEP_LEASE))
 		return (struct wish){PHASE_PROBE, dhcp(goal, a).step};
-	if (a->due & DUE(STEP_ANSWERS))
-		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
 	if (a->due & DUE(STEP_RDMA))
 		return rdma(a, PHASE_RDMA);
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
@@ -159,13 +159,11 @@ static struct wish toward_free(const struct goal_view *goal, const struct alloca
 /* A device that turns out to be lost gets its changes and its lease by its repair. */
 static struct wish keep(const struct goal_view *goal, const struct allocation_view *a)
 {
-	const struct wish change = first_due(a->due, PHASE_SETUP, STEP_FILTER, STEP_GUARD);
+	const struct wish change = first_due(a->due, PHASE_SETUP, STEP_APPLY, STEP_PROBE);
 	/* of a new lease */
 	const struct wish check =
 		first_due(a->due & (DUE(STEP_SURVEY) | DUE(STEP_ASK) | DUE(STEP_ASK_ALONE)),
 			PHASE_DHCP, STEP_SURVEY, STEP_ASK_ALONE);
-	const struct wish restore =
-		first_due(a->due, PHASE_FILES, STEP_FIND_LOST, STEP_RESTORE_LOST);
 	const bool is_lost = a->state == STATE_ATTACHING || a->state == STATE_HELD;
 
 	if (a->due & (DUE(STEP_LOOK_FOR) | DUE(STEP_VERIFY) | DUE(STEP_MEND)))
@@ -176,21 +174,15 @@ static struct wish keep(const struct goal_view *goal, const struct allocation_vi
 		return repeated(a, PHASE_SETUP, STEP_RECOVER);
 	if (a->due & DUE(STEP_RESUME))
 		return (struct wish){PHASE_SETUP, STEP_RESUME};
-	if (!is_lost && change.step == STEP_UPDATE && !a->has_socket)
-		return (struct wish){PHASE_SETUP, STEP_SOCKET};
 	if (!is_lost && change.phase != PHASE_NONE)
-		return change;
-	if (!is_lost && a->due & DUE(STEP_ANSWERS))
-		return (struct wish){PHASE_ANSWERS, STEP_ANSWERS};
+		return change.step == STEP_APPLY || a->has_socket
+			       ? change
+			       : (struct wish){PHASE_SETUP, STEP_SOCKET};
 	if (!is_lost && check.phase != PHASE_NONE)
 		return a->due & DUE(STEP_LISTEN) ? (struct wish){PHASE_DHCP, STEP_LISTEN}
 						 : check;
 	if ((!is_lost || a->is_member) && a->due & DUE(STEP_RENEW))
 		return dhcp(goal, a);
-	if (!is_lost && restore.phase != PHASE_NONE)
-		return a->has_socket ? restore : (struct wish){PHASE_FILES, STEP_SOCKET};
-	if (!is_lost && a->due & DUE(STEP_INSPECT))
-		return (struct wish){PHASE_FILES, a->has_socket ? STEP_INSPECT : STEP_SOCKET};
 	return first_due(a->due, PHASE_FILES, STEP_FILES, STEP_FILES);
 }
 
@@ -236,25 +228,30 @@ struct next next_step(const struct goal_view *goal)
 
 uint64_t steps_of_link(enum link_stage stage, const struct link_facts *f)
 {
-	const uint64_t filter = DUE_IF(f->lacks_filter, STEP_FILTER);
-	const uint64_t once_there = filter | DUE_IF(f->lacks_guard, STEP_GUARD) |
-				    DUE_IF(f->lacks_answers, STEP_ANSWERS);
-
 	switch (stage) {
 	case LINK_UNSEEN:
-		return DUE_IF(f->enters, STEP_CHECK) | filter | DUE(STEP_ATTACH) |
-		       DUE_IF(f->has_rdma, STEP_RDMA);
-	case LINK_DOWN:
-		return once_there | DUE_IF(f->has_sysctls || f->lacks_sysctls, STEP_SYSCTL) |
-		       DUE_IF(f->has_bandwidth, STEP_GUARD) | DUE(STEP_UP);
-	case LINK_UP: return once_there | DUE_IF(f->needs_lease, STEP_LEASE);
+		return DUE_IF(f->enters, STEP_CHECK) | DUE_IF(f->has_filter_first, STEP_APPLY) |
+		       DUE(STEP_ATTACH) | DUE_IF(f->has_rdma, STEP_RDMA);
+	case LINK_DOWN: return DUE(STEP_APPLY) | DUE(STEP_UP);
+	case LINK_UP:
+		return DUE_IF(f->lacks_tables, STEP_APPLY) | DUE_IF(f->needs_lease, STEP_LEASE);
 	case LINK_IN_USE: break;
 	}
-	return once_there | DUE_IF(f->lacks_settings, STEP_UPDATE) |
-	       DUE_IF(f->lacks_sysctls, STEP_SYSCTL) |
-	       DUE_IF(f->has_problem && !f->lacks_guard, STEP_FILTER);
+	return DUE_IF(f->lacks_tables || f->lacks_sysctls, STEP_APPLY) |
+	       DUE_IF(f->lacks_settings, STEP_UPDATE);
 }
 
+/*
+ * Beside the usual transitions of docs/architecture.md:
+ *
+ *	held ─▶ attaching             a running pod gets its device again after the records were lost
+ *	held ─▶ preparing, and back   after a boot, a visit probes its addresses
+ *	attaching ─▶ prepared, held   the attach has failed before the device was moved
+ *	detaching ─▶ attaching        a detach has failed, and the device is attached again
+ *	attached ─▶ attaching         the pod has lost it, or statd checks it after a restart
+ *	prepared ─▶ held              the kernel has removed it
+ *	releasing ─▶ prepared, held   an unprepare has failed, and the device is as it was before
+ */
 #define TO(state) (1u << STATE_##state)
 
 bool state_may_follow(enum allocation_state from, enum allocation_state to)

@@ -55,27 +55,19 @@ enum goal_step {
 	STEP_DELETE,
 	STEP_CHECK, /* whether the pod has an interface of the same name */
 	STEP_BEGIN_ATTACH,
-	STEP_FILTER, /* set the rules for its connections */
+	STEP_APPLY, /* write its sysctls, and the nftables tables of its pod that differ */
 	STEP_ATTACH,
 	STEP_UPDATE, /* give the link of a running pod what has changed */
-	STEP_TABLES, /* whether a running pod still has the nftables that netclaim has set */
-	STEP_SYSCTL,
-	STEP_GUARD, /* set the rules for its sources and its bandwidth */
 	STEP_UP,
-	STEP_PAUSE,   /* before a probe, and before an unfinished call is repeated */
-	STEP_PROBE,   /* whether the link can be used; also in a visit */
-	STEP_ANSWERS, /* set the rules for the answers of the pod's UDP servers */
+	STEP_PAUSE, /* before a probe, and before an unfinished call is repeated */
+	STEP_PROBE, /* whether the link can be used; also in a visit */
 	STEP_RDMA_SOCKET,
-	STEP_RDMA,         /* give the sandbox its RDMA device */
-	STEP_VERIFY,       /* whether it still is as it was set up */
-	STEP_LOOK_FOR,     /* whether the link that has appeared on the host is its own */
-	STEP_MEND,         /* give its port the claim's settings again */
-	STEP_FIND_LOST,    /* which addresses a running pod has lost by accident */
-	STEP_PROBE_LOST,   /* whether a program or another host uses them */
-	STEP_RESTORE_LOST, /* give them back */
-	STEP_WATCH,   /* give its manager a socket in the sandbox, for its carrier or routers */
-	STEP_INSPECT, /* one round of checking its router and its addresses */
-	STEP_RESUME,  /* it is prepared again, after RECOVER */
+	STEP_RDMA,     /* give the sandbox its RDMA device */
+	STEP_VERIFY,   /* whether it still is as it was set up */
+	STEP_LOOK_FOR, /* whether the link that has appeared on the host is its own */
+	STEP_MEND,     /* give its port the claim's settings again */
+	STEP_WATCH,  /* give its manager a socket in the sandbox, for its carrier or routers */
+	STEP_RESUME, /* it is prepared again, after RECOVER */
 	STEP_FILES,
 	/* of the goal as a whole, in their order */
 	STEP_READ,   /* what it needs of the API server */
@@ -132,10 +124,10 @@ enum link_stage {
 /* What the link's description asks for, and where its row says that the pod lacks that. */
 struct link_facts {
 	bool enters; /* the link needs a free name in a sandbox that has not had it */
-	bool has_sysctls, has_bandwidth, has_rdma;
-	bool needs_lease; /* its pod would start without its address from DHCP */
-	bool lacks_filter, lacks_guard, lacks_settings, lacks_sysctls, lacks_answers;
-	bool has_problem; /* with a filter, which may be over */
+	bool has_rdma;
+	bool needs_lease;      /* its pod would start without its address from DHCP */
+	bool has_filter_first; /* its filter must precede the attach */
+	bool lacks_settings, lacks_sysctls, lacks_tables;
 };
 
 /* The steps that bring a link from this stage nearer to its description. */

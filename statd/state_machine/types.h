@@ -9,6 +9,7 @@
  */
 
 #include "common/base/hash.h"
+#include "common/wire/api_netns.h"
 #include "statd/state_machine/next_step.h"
 #include "statd/node/node.h"
 
@@ -65,8 +66,13 @@ struct address_search {
 	struct address_doubt *doubt; /* NULL: no answer is being checked */
 };
 
-/* The calls of STEP_TABLES, in their order: step_tables.c. */
-enum table_check { TABLES_MISSING, TABLES_UNWANTED, TABLES_DIFFERENT };
+/* The call of STEP_APPLY that is under way. */
+struct applying {
+	unsigned kinds, outdated; /* of tables, as in struct table_states */
+	uint64_t digests[POD_TABLE_MAX];
+	bool has_sysctls;
+	bool is_unfit; /* the link cannot have its filter */
+};
 
 /* What a goal wants of one row of the allocations table, and how far it is. */
 struct allocation {
@@ -88,10 +94,9 @@ struct allocation {
 	unsigned n_granted;
 	uint64_t granted_ms;
 	char *declined; /* a new lease's address that is in use, for the next STEP_RENEW */
-	struct rec_int filter_value; /* that the call under way gives its row */
-	enum table_check table_check;
-	struct lost_addresses lost; /* by STEP_FIND_LOST */
-	bool is_port_cut_off;       /* by STEP_VERIFY */
+	struct applying applying;
+	struct strlist lost; /* addresses that its next STEP_UPDATE restores */
+	bool has_new_filter; /* this goal has described it */
 	bool has_failed;
 	bool has_chosen_mac; /* by its claim, so it must not be another's */
 	bool is_new;         /* this goal has inserted the row */
@@ -158,8 +163,9 @@ struct goal {
 	const struct strlist *pod_ips; /* of that sandbox */
 	struct audit *audit;           /* of STEP_AUDIT and STEP_LEFTOVER */
 	struct pod_sockets sockets;
-	struct err err;          /* all failures */
-	struct err cause;        /* of an undo; err then has the failures of the undo */
+	struct err err;   /* all failures */
+	struct err cause; /* of an undo; err then has the failures of the undo */
+	bool has_changed_row;
 	bool gets_other_address; /* another try gets further, since a plugin is asked again */
 	/* the step that runs */
 	struct next now;

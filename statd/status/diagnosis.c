@@ -5,11 +5,9 @@
 
 #include "common/wire/api_query.h"
 #include "statd/addresses/link_sysctls.h"
-#include "statd/plan/claim_filter.h"
-#include "statd/steps/steps.h"
+#include "statd/observer/inspection.h"
 #include "statd/upkeep/findings.h"
-#include "statd/upkeep/follow.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/upkeep/tables.h"
 
 #define DEADLINE_MS 4500 /* so that statctl diagnose ends within five seconds */
 
@@ -76,54 +74,35 @@ static bool is_link_unchanged(const struct link_findings *found, const struct al
 	return strlist_has_all(&found->addresses, &row->addresses);
 }
 
-/* If statd cannot tell which rules a table has, as after its pool was removed, netnsd only checks that the table exists. */
+/* netnsd only checks that a table exists if statd cannot tell which rules it has. */
 static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 {
 	const struct statd *s = d->s;
-	const struct row_filter present = filter_present(row),
-				wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
-	/* a table that only limits the bandwidth may have failed, which leaves a note */
-	const bool may_lack_guard =
-		!present.anti_spoofing.set && problem_find(row, PROBLEM_INCOMPLETE);
 	const int netns_fd = sandbox_netns(&s->sandboxes, row->sandbox_id);
+	cleanup_pod_description struct pod_description pod;
 	struct netns_sysctl sysctls = {.if_name = row->pod_if_name};
-	struct netns_guard guard = guard_request(s, row);
-	struct udp_answers answers = answers_of_sandbox(s, row->sandbox_id, NULL);
-	struct netns_verify kept = {};
-	struct netns_inspect request = {.kept = &kept,
-		.peer = d->request.destination,
+	struct netns_inspect inspect = {.peer = d->request.destination,
 		.connection = d->request.connection,
 		.ways = d->found.ways};
-	struct filter_request filter;
+	struct netns_read request = {.inspect = &inspect};
+	struct pod_table room[POD_TABLE_MAX];
+	unsigned unsure, filter;
+	bool is_all;
 
-	filter_request_init(s, row, &filter);
+	pod_describe(&s->config.spec.pools, &s->tables, row, false, &pod);
+	unsure = tables_compare(s, row, &pod).lacking |
+		 (is_link_unchanged(&d->found, row) ? 0 : ~TABLE_BIT(POD_TABLE_FILTER));
+	/* a pod can run without its other tables, if the kernel has refused them */
+	filter = pod.digests[POD_TABLE_FILTER] ? TABLE_BIT(POD_TABLE_FILTER) : 0;
+	request.tables = pod_tables_of(&pod, filter | tables_in_force(s, row, &is_all), room);
+	LIST_FOR_EACH (struct pod_table, table, &request.tables)
+		if (unsure & TABLE_BIT(table->kind.v))
+			*table = (struct pod_table){.kind = table->kind, .link = table->link};
 	link_sysctls(row, &sysctls);
 	if (sysctls.settings.n > 0)
-		request.sysctls = &sysctls;
-	if (present.rules.v && present.rules.v == wanted.rules.v &&
-		!filter_is_unknown(&s->config.spec.pools, row))
-		request.filter = &filter.message;
-	else if (present.rules.set)
-		kept.filter = filter.message.name;
-	if (filter_has_guard_table(row) && present.anti_spoofing.v == wanted.anti_spoofing.v &&
-		is_link_unchanged(&d->found, row) && !may_lack_guard)
-		request.guard = &guard;
-	else if (filter_has_guard_table(row) && present.anti_spoofing.set)
-		kept.guard = guard.if_name;
-	if (row_has_tables_of_pod(row) && !row->answers->is_due.v) {
-		const bool is_unchanged = is_link_unchanged(&d->found, row);
-
-		request.answers = is_unchanged ? &answers : NULL;
-		kept.answers =
-			(struct rec_bool){!is_unchanged && answers.addresses.n > 0, true};
-		kept.fence =
-			(struct rec_bool){!is_unchanged && answers.not_forwarding.n > 0, true};
-	}
-	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_INSPECT, &request,
+		inspect.sysctls = &sysctls;
+	(void)rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD), API_NETNS_READ, &request,
 		&netns_fd, 0, on_namespace_read, d->s);
-	filter_request_fini(&filter);
-	strlist_fini(&guard.addresses);
-	rec_fini(&rec_udp_answers, &answers);
 	free(sysctls.settings.v);
 }
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * The method diagnose. It has a link's manager inspect it (statd/upkeep/inspection.h), and then has netnsd read the pod's
+ * The method diagnose. It has a link's manager inspect it (statd/observer/inspection.h), and then has netnsd read the pod's
  * sysctls, nftables and sockets. Both compare the pod with what statd would ask of them now. Neither changes a setting.
  */
 

@@ -8,7 +8,7 @@
 #include "statd/state_machine/queue.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
 #include "statd/upkeep/routers.h"
 
 /* After a restart of statd, the container runtime passes it the running pods. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
+/* The problems of allocations, for `statctl status`. */
+
 #include "statd/node/node.h"
 
 /* A sentence with the problems of a row, which the caller frees; NULL if it has none. */

@@ -13,7 +13,8 @@
 
 #include "common/metrics/endpoint.h"
 #include "statd/claims/claim.h"
-#include "statd/plan/claim_filter.h"
+#include "statd/upkeep/tables.h"
+#include "common/wire/api_diagnosis.h"
 #include "statd/allocations/rows.h"
 
 #define READING_MS     5000 /* no call begins later: Prometheus and statctl wait for 10 s */
@@ -206,13 +207,27 @@ static void set_problem(struct traffic_row *row, const char *text)
 		row->problem = xstrdup(text);
 }
 
+/* The table for the sources of a bond counts for its first member. */
+static unsigned counted_tables(const struct alloc_row *row)
+{
+	const bool is_own =
+		!config_is_member(row->config) || config_is_first_member(row->config);
+
+	if (!row->filter && !filter_bandwidth(row).set)
+		return 0;
+	return TABLES_OF_LINK & ~(is_own ? 0 : TABLE_BIT(POD_TABLE_GUARD));
+}
+
 static bool lacks_table(const struct alloc_row *row, const struct drops *drops)
 {
-	const struct row_filter present = filter_present(row);
+	const struct row_filter present = filter_of_row(row);
 
-	return (present.rules.v && !drops->v[DROP_INGRESS].set && !drops->v[DROP_EGRESS].set) ||
-	       (present.anti_spoofing.v && filter_has_guard_table(row) &&
-		       !drops->v[DROP_SPOOFING].set);
+	return !problem_find(row, PROBLEM_FILTER) &&
+	       ((present.rules.v && !drops->v[DROP_INGRESS].set &&
+			!drops->v[DROP_EGRESS].set) ||
+		       (present.anti_spoofing.v &&
+			       counted_tables(row) & TABLE_BIT(POD_TABLE_GUARD) &&
+			       !drops->v[DROP_SPOOFING].set));
 }
 
 /* A kernel or netnsd without filters is no problem for a device that has only booked a bandwidth. */
@@ -221,6 +236,7 @@ static void on_drops(void *ctx, const struct err *err, const void *result, int *
 	struct traffic *t = ctx;
 	const struct filtered_row *at = &t->filtered.v[t->filtered.next++];
 	const struct alloc_row *row = table_get(t->s->tables.allocations, at->key);
+	const struct netns_findings *found = result;
 
 	t->pending = NULL;
 	if (err) {
@@ -230,9 +246,9 @@ static void on_drops(void *ctx, const struct err *err, const void *result, int *
 			set_problem(at->row, t->netnsd_failure);
 		if (err->kind != ERR_DEADLINE && err->kind != ERR_UNAVAILABLE)
 			free(take_ptr(t->netnsd_failure));
-	} else {
-		at->row->drops = xmemdup(result, sizeof(struct drops));
-		if (row && lacks_table(row, result))
+	} else if (found->drops) {
+		at->row->drops = xmemdup(found->drops, sizeof(struct drops));
+		if (row && lacks_table(row, found->drops))
 			set_problem(at->row,
 				"the pod has removed its filter, which NET_ADMIN permits");
 		else if (at->row->drops->v[DROP_BRIDGED].v)
@@ -252,7 +268,7 @@ static bool ask_for_drops(struct traffic *t)
 	for (; t->filtered.next < t->filtered.n; t->filtered.next++) {
 		const struct filtered_row *at = &t->filtered.v[t->filtered.next];
 		const struct alloc_row *row = table_get(s->tables.allocations, at->key);
-		char member[BOND_NAME_SIZE];
+		struct netns_read request = {.counts_drops = {true, true}};
 		int netns_fd;
 
 		if (!row || !row_is_attached(s, row, row->sandbox_id))
@@ -263,13 +279,10 @@ static bool ask_for_drops(struct traffic *t)
 			continue;
 		}
 		netns_fd = sandbox_netns(&s->sandboxes, row->sandbox_id);
+		tables_list(row, counted_tables(row), &request.tables);
 		t->pending = rpc_start(s->loop, peer_conn(&s->peers, PEER_NETNSD),
-			API_NETNS_DROPS,
-			&(struct netns_drops){.filter = filter_present(row).rules.set
-								? filter_link_name(row, member)
-								: NULL,
-				.guard = filter_has_guard_table(row) ? row_if_name(row) : NULL},
-			&netns_fd, 0, on_drops, t);
+			API_NETNS_READ, &request, &netns_fd, 0, on_drops, t);
+		pod_tables_fini(&request.tables);
 		return true;
 	}
 	return false;
@@ -302,7 +315,7 @@ static void read_more(struct traffic *t)
 
 		if (row && !add_row(t, row, devices))
 			break;
-		if (row && (filter_present(row).rules.set || filter_has_guard_table(row)))
+		if (row && counted_tables(row))
 			LIST_ADD(&t->filtered,
 				(struct filtered_row){t->keys.v[t->next_key],
 					&t->result.allocations.v[t->result.allocations.n - 1]});

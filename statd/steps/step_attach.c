@@ -2,17 +2,16 @@
 /*
  * The steps that move a device into a sandbox.
  *
- *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ SYSCTL ─▶ UP ─▶ PROBE (step_probe.c)
+ *	CHECK ─▶ BEGIN ─▶ ATTACH ─▶ APPLY ─▶ UP ─▶ PROBE (step_probe.c)
  *	                   ▲  │ missing
  *	                   │  ▼
  *	                  RECOVER
  *
- * CHECK is in step_check.c. A device without sysctls is up when it is attached. A device with sysctls stays
- * down until they are set, so that it is never active with other settings. Each link with addresses has some.
+ * CHECK is in step_check.c, and APPLY in step_apply.c. A device without sysctls and filter is up when it is attached. Any other
+ * stays down until they are set, so that it is never active with other settings. Each link with addresses has sysctls.
  * UP therefore never creates a link: if the link is gone by then, the goal fails and is tried again as a whole.
- * step_filter.c adds the steps for packet filters.
  *
- * A link that its pod uses gets only what has changed, by UPDATE and SYSCTL. TABLES is in step_tables.c.
+ * A link that its pod uses gets only what has changed, by UPDATE and APPLY. UPDATE also restores lost addresses.
  *
  * The record must have a change before the link gets it, or the next statd could not undo it. Only the removal of an
  * address without a lease does not wait for that. The next statd sees on the link that it is gone (lease_has_left()).
@@ -23,13 +22,13 @@
 
 #include "common/base/log.h"
 #include "statd/allocations/given_files.h"
-#include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/probes/probes.h"
-#include "statd/plan/claim_fence.h"
+#include "statd/plan/pod_description.h"
 #include "statd/upkeep/follow.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
+#include "statd/observer/observer.h"
 #include "statd/upkeep/routers.h"
 #include "statd/upkeep/leases.h"
 #include "statd/upkeep/settle.h"
@@ -121,14 +120,12 @@ static void take_answer(struct goal *g, struct allocation *a,
 	const struct device_attach_result *r, enum link_stage stage)
 {
 	const bool is_down = stage == LINK_DOWN && !r->was_there.v;
-	const bool had_note = problem_find(allocation_row(g, a), PROBLEM_INCOMPLETE);
 	struct alloc_row row;
 	bool is_other;
 
 	allocation_take(g, a, &row);
 	if (r->was_there.v && row.mac && r->mac && !str_equal(row.mac, r->mac))
 		inspection_see_new_mac(g->s, a->key);
-	filter_see_link(&row, r, stage != LINK_IN_USE && stage != a->stage);
 	row_set_sandbox(&row, allocation_sandbox(g, a), r->if_name);
 	if (takes_place(g, &row, r))
 		row_set_link(&row, r->link);
@@ -139,19 +136,13 @@ static void take_answer(struct goal *g, struct allocation *a,
 	if (is_down)
 		lease_see_new_link(a, &row);
 	if (r->answers)
-		answers_want(g->s, &row, r->answers);
-	fence_follow(&row, stage == LINK_IN_USE);
+		row_take_answers(&g->s->tables, &row, r->answers);
 	is_other = take_device(&row, r);
 	if (!is_down && !row.attached_ms.set)
 		files_open_gate(g, a, &row);
 	if (((!is_down || row.attached_ms.set) && take_network(&row, r)) || is_other)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	a->is_incomplete |= is_other && r->device && problem_find(&row, PROBLEM_INCOMPLETE);
-	/* The dropped note may have been statd's own, that the bandwidth of packet sockets is not limited.
-	 * The manager knows nothing of that, so try the limit again: a failure brings the note back. */
-	if (had_note && !problem_find(&row, PROBLEM_INCOMPLETE) && stage == LINK_IN_USE &&
-		filter_bandwidth(&row).set && !filter_present(&row).anti_spoofing.set)
-		a->due |= DUE(STEP_GUARD);
 	if (row.attached_ms.set)
 		row.has_left = (struct rec_bool){};
 	/* The IPv6 sysctls become due with this answer: they do not exist until the manager has raised the MTU. */
@@ -213,14 +204,16 @@ static void take_change(
 {
 	struct err err;
 
-	a->due |= DUE_IF(a->stage == LINK_IN_USE, STEP_TABLES);
 	if (r->outdated) {
 		(void)err_set(&err, ERR_CONFLICT, "%s", r->outdated);
-		link_step_failed(g, a, &err, NULL, true);
+		link_step_failed(g, a, PROBLEM_OUTDATED, &err, NULL, true);
 	} else if (a->is_unrecorded) {
 		take_unrecorded(g, a);
 	} else {
 		link_change_done(g, a);
+		/* not after a failure: the reading's settle would end the pause before the next try */
+		if (a->stage == LINK_IN_USE && a->lost.n == 0)
+			observer_see_update(g, a);
 	}
 }
 
@@ -233,7 +226,7 @@ static void record_change(struct goal *g, struct allocation *a)
 	a->is_unrecorded =
 		goal_record(g, &err) < 0 && change_needs_record(allocation_row(g, a));
 	if (a->is_unrecorded)
-		link_step_failed(g, a, &err, NULL, true);
+		link_step_failed(g, a, PROBLEM_OUTDATED, &err, NULL, true);
 }
 
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
@@ -241,8 +234,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	/* its manager then finds the link there, even if the pod has changed its name and mark */
-	const bool may_be_there =
-		a->was_there || attach_mode(&request) != ATTACH_ENTER || a->is_there;
+	const bool may_be_there = a->was_there || !attach_enters(&request) || a->is_there;
 	struct device_alloc alloc = row_alloc(row);
 	struct link_change removal = {};
 	int fds[2];
@@ -262,7 +254,7 @@ void call_attach(struct goal *g, struct allocation *a, struct device_attach requ
 	if (config_has_routing(row->config) || row->change)
 		attach_add_cluster(g->s, row, &request);
 	allocation_fds(g, a, fds);
-	if (attach_mode(&request) == ATTACH_ENTER)
+	if (attach_enters(&request))
 		given_files_of_others(g->s, row, &alloc.taken_files);
 	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_answer);
 	file_numbers_fini(&alloc.taken_files);
@@ -316,15 +308,17 @@ static void on_attached(struct goal *g, struct allocation *a, const struct err *
 void step_attach(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const struct link_facts facts = link_facts_of(g->s, row);
-	struct device_attach request = attach_request(ATTACH_ENTER);
+	struct netns_sysctl sysctls = {};
+	struct device_attach request = {};
 	struct name_list names = {};
 
-	a->is_kept_down =
-		facts.has_sysctls || facts.lacks_sysctls || facts.has_bandwidth ||
-		filter_wanted(&g->s->config.spec.pools, &g->s->tables, row).anti_spoofing.set;
+	link_sysctls(row, &sysctls);
+	free(sysctls.settings.v);
+	a->is_kept_down = sysctls.settings.n > 0 ||
+			  (row->change && row->change->sysctls.n > 0) || row->filter ||
+			  filter_bandwidth(row).set;
 	if (a->is_kept_down)
-		attach_keep_down(&request);
+		request.stage = (typeof(request.stage)){ATTACH_DOWN, true};
 	if (name_is_checked_by_attach(g, a)) {
 		strlist_add(&names.names, plan_if_name(row->config, row->prepared));
 		strlist_add(&names.claim_uids, row->claim_uid);
@@ -351,13 +345,12 @@ static bool gets_leased_address(const struct alloc_row *row)
 	       !config_withholds_lease(row->config) && !row->is_bridged.v;
 }
 
-void attach_take_update(
+static void take_update(
 	struct goal *g, struct allocation *a, const struct device_attach_result *r)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool announces = a->stage == LINK_IN_USE && gets_leased_address(row);
 
-	a->is_there = true;
 	/* The watch inspects after a complete change. One that the link has taken only in part stays in the row. */
 	if (a->stage == LINK_IN_USE &&
 		((row->change && strlist_has(&row->change->paths, CHANGE_ROUTER)) ||
@@ -369,16 +362,44 @@ void attach_take_update(
 		probes_announce(g->s, a->key, URGENCY_NETWORK, false);
 }
 
+/* r NULL: the call has failed, and the next look begins again. */
+static void take_restoration(
+	struct goal *g, struct allocation *a, const struct device_attach_result *r)
+{
+	struct link_check check = {.cause = r ? CAUSE_LEFT_TO_POD : CAUSE_NOT_REPAIRED};
+
+	if (a->lost.n == 0)
+		return;
+	strlist_fini(&a->lost);
+	if (r && r->has_restored.v) {
+		check = (struct link_check){.result = CHECK_GOOD};
+		probes_announce(g->s, a->key, URGENCY_NETWORK, true);
+	} else if (r && r->has_restored.set && r->outdated) {
+		check = (struct link_check){
+			CHECK_BAD, CAUSE_IRREPARABLE, .why = xstrdup(r->outdated)};
+	}
+	observer_report(g, a, SUBJECT_ADDRESSES, check);
+}
+
+void update_failed(struct goal *g, struct allocation *a, const struct err *err)
+{
+	if (a->lost.n == 0 || allocation_row(g, a)->change)
+		link_step_failed(g, a, PROBLEM_OUTDATED, err, NULL, true);
+	take_restoration(g, a, NULL);
+}
+
 static void on_updated(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
 	a->is_there = true;
 	if (err && err->kind == ERR_NOT_FOUND)
 		strlist_add_once(&a->claim->suspects, a->key);
-	if (err)
-		link_step_failed(g, a, err, NULL, true);
-	else
-		attach_take_update(g, a, result);
+	if (err) {
+		update_failed(g, a, err);
+		return;
+	}
+	take_update(g, a, result);
+	take_restoration(g, a, result);
 }
 
 /* A link that the pod has set down stays down. The probe announces the leased address of a new link. */
@@ -386,51 +407,22 @@ void step_update(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool gets_address = a->stage != LINK_IN_USE && gets_leased_address(row);
-	struct device_attach request = attach_request(ATTACH_UPDATE);
+	struct device_attach request = {.stage = {ATTACH_UPDATE, true}, .restore = a->lost};
 	struct device_probe probe = {};
 	struct err err;
 
+	a->due |= DUE_IF(row->change && row->change->sysctls.n > 0, STEP_APPLY);
 	if (link_was_in_use(a)) {
 		record_change(g, a);
 	} else if (goal_record(g, &err) < 0) {
-		link_step_failed(g, a, &err, NULL, true);
+		link_step_failed(g, a, PROBLEM_OUTDATED, &err, NULL, true);
 		return;
 	}
-	if (a->is_unrecorded && !loses_address(allocation_row(g, a)))
+	if (a->is_unrecorded && !loses_address(allocation_row(g, a))) {
+		take_restoration(g, a, NULL);
 		return;
+	}
 	probe.if_name = allocation_row(g, a)->pod_if_name;
 	request.probe = gets_address ? &probe : NULL;
 	call_attach(g, a, request, on_updated);
-}
-
-/* --- SYSCTL ------------------------------------------------------------------------------- */
-
-static void on_sysctls_set(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result UNUSED, int *fds UNUSED)
-{
-	if (err)
-		link_step_failed(g, a, err, "failed to apply sysctl settings", true);
-	else
-		link_change_done(g, a);
-}
-
-void step_sysctl(struct goal *g, struct allocation *a)
-{
-	const struct alloc_row *row = allocation_row(g, a);
-	const bool is_new = a->stage != LINK_IN_USE;
-	struct netns_sysctl request = {.if_name = row->pod_if_name};
-	int fds[2];
-
-	for (size_t i = 0; row->change && i < row->change->sysctls.n; i++)
-		if (!is_new || !row->change->sysctls.v[i].value)
-			LIST_ADD(&request.settings, row->change->sysctls.v[i]);
-	if (is_new)
-		link_sysctls(row, &request);
-	LIST_FOR_EACH (const struct sysctl_setting, setting, &request.settings)
-		if (str_equal(setting->leaf, "forwarding") &&
-			fence_stops_ipv6(&g->s->tables, row))
-			request.stops_ipv6_forwarding = (struct rec_bool){true, true};
-	allocation_fds(g, a, fds);
-	goal_call(g, PEER_NETNSD, API_NETNS_SYSCTL, &request, fds, on_sysctls_set);
-	free(request.settings.v);
 }

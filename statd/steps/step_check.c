@@ -7,7 +7,6 @@
 #include "statd/steps/steps.h"
 
 #include "statd/claims/claim_bond.h"
-#include "statd/plan/claim_filter.h"
 #include "statd/plan/claim_names.h"
 
 /* Gives the allocation, with the other members of its bond, the next free number. */
@@ -78,9 +77,8 @@ static void add_names(const struct goal *g, const struct alloc_row *row, struct 
  * which may go first, and for a numbered name, which is recorded before the attach. A member of a bond has two names. */
 bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a)
 {
-	return g->allocations.n == 1 && !(a->due & DUE(STEP_FILTER)) && !a->was_there &&
+	return g->allocations.n == 1 && !(a->due & DUE(STEP_APPLY)) && !a->was_there &&
 	       !config_name_pattern(allocation_row(g, a)->config) &&
-	       !filter_present(allocation_row(g, a)).rules.set &&
 	       manager_type_parse(allocation_row(g, a)->manager)->moves_link &&
 	       !config_is_member(allocation_row(g, a)->config) && !(a->due & DUE(STEP_RDMA));
 }

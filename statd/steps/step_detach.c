@@ -28,10 +28,8 @@ static void leave_sandbox(struct goal *g, struct allocation *a)
 	const bool is_visit = allocation_place(g, a) == PLACE_VISIT;
 	const bool had_service_address = row_has_service_address(g->s, allocation_row(g, a));
 
-	if (!is_visit) {
-		filter_remove(g, allocation_row(g, a));
-		answers_remove(g, allocation_row(g, a));
-	}
+	if (!is_visit)
+		tables_remove(g, allocation_row(g, a));
 	allocation_take(g, a, &row);
 	row_set_sandbox(&row, NULL, NULL);
 	if (!a->has_failed)

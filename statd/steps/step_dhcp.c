@@ -37,7 +37,7 @@
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_limits.h"
 #include "statd/upkeep/follow.h"
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
 #include "statd/upkeep/leases.h"
 #include "statd/upkeep/renewals.h"
 
@@ -346,7 +346,7 @@ static bool can_probe_in_pod(const struct goal *g, const struct allocation *a)
 	       !config_is_member(row->config);
 }
 
-/* The rows and filters of a bond's other members have its addresses, too. */
+/* The rows of a bond's other members have its addresses, too. */
 static void update_other_members(struct goal *g, const struct allocation *a)
 {
 	FOR_EACH_ALLOCATION (other, g) {
@@ -358,8 +358,6 @@ static void update_other_members(struct goal *g, const struct allocation *a)
 			continue;
 		allocation_take(g, other, &row);
 		strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
-		if (row.filter)
-			row.filter->rules.v = 0;
 		(void)allocation_put(g, other, &row);
 		a->claim->chores |= DUE(STEP_UPDATE);
 	}
@@ -385,14 +383,12 @@ void dhcp_use_lease(struct goal *g, struct allocation *a)
 	allocation_take(g, a, &row);
 	if (a->aim == AIM_KEEP) {
 		lease_set_found(g, &row);
-		inspection_start(g->s, a->key, &row);
+		inspection_start(g->s, a->key, &row, false);
 		update_other_members(g, a);
 		a->due |= DUE(STEP_RENEW);
 	}
 	lease_set_withheld(&row, false);
 	(void)problem_set(&row, PROBLEM_NO_LEASE, NULL);
-	if (row.filter)
-		row.filter->rules.v = 0;
 	(void)allocation_put(g, a, &row);
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	link_describe(g, a);

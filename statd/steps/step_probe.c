@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /*
  * The steps that wait until a link which is up can be used: in a pod before its containers start, and
- * before a DHCP server is asked.
+ * before a DHCP server is asked. A link in use is probed once, to announce a new MAC address.
  *
  *	PROBE ─▶ it waits for nothing, and its manager has announced its addresses
  *	 ▲ │
@@ -77,7 +77,6 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 	} else {
 		a->due |= DUE(STEP_PAUSE) | DUE(STEP_PROBE);
 	}
-	a->waits_for = wait;
 }
 
 /* With SLAAC the link has its address and its router only now, so its rules are planned again. */
@@ -98,6 +97,7 @@ static void take_usable_link(
 static void probe_take_result(
 	struct goal *g, struct allocation *a, const struct device_probe_result *result)
 {
+	a->waits_for = result->waits_for.v;
 	if (result->waits_for.v != LINK_WAIT_NOTHING)
 		go_on(g, a, result->waits_for.v);
 	else if (!is_visit(g, a))
@@ -107,16 +107,20 @@ static void probe_take_result(
 static void on_probed(struct goal *g, struct allocation *a, const struct err *err,
 	const void *result, int *fds UNUSED)
 {
+	const struct device_attach_result *r = result;
+
+	if (a->aim == AIM_KEEP)
+		return;
 	if (err)
 		probe_failed(g, a, err);
-	else
-		probe_take_result(g, a, result);
+	else if (r->probed)
+		probe_take_result(g, a, r->probed);
 }
 
 static struct device_probe probe_request(const struct goal *g, const struct allocation *a)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	const bool ipv6 = !is_visit(g, a) && link_needs_ipv6(row->config);
+	const bool ipv6 = !is_visit(g, a) && a->aim != AIM_KEEP && link_needs_ipv6(row->config);
 	const bool slaac =
 		ipv6 && config_interface(row->config)->addressing.v == ADDRESSING_SLAAC;
 
@@ -144,7 +148,7 @@ static void on_up(struct goal *g, struct allocation *a, const struct err *err,
 void step_up(struct goal *g, struct allocation *a)
 {
 	struct device_probe probe = probe_request(g, a);
-	struct device_attach request = attach_request(ATTACH_BRING_UP);
+	struct device_attach request = {.stage = {ATTACH_BRING_UP, true}};
 	struct err err;
 
 	if (!step_may_send(g, a, BUDGET_ANNOUNCE,
@@ -161,11 +165,15 @@ void step_up(struct goal *g, struct allocation *a)
 
 void step_probe(struct goal *g, struct allocation *a)
 {
-	const struct device_probe request = probe_request(g, a);
+	const struct alloc_row *row = allocation_row(g, a);
+	struct device_probe probe = probe_request(g, a);
+	struct device_alloc alloc = row_alloc(row);
+	const struct device_attach request = {&alloc, row->pod_if_name, row->sandbox_id,
+		.stage = {ATTACH_PROBE, true}, .probe = &probe};
 	int fds[2];
 
 	allocation_fds(g, a, fds);
-	goal_call(g, allocation_manager(g, a), API_DEVICE_PROBE, &request, &fds[1], on_probed);
+	goal_call(g, allocation_manager(g, a), API_DEVICE_ATTACH, &request, fds, on_probed);
 }
 
 /* A quarter of the time so far: the link is found ready soon, with few calls. */

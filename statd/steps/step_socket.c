@@ -22,14 +22,12 @@ static void socket_failed(struct goal *g, struct allocation *failed, const struc
 		const bool is_for_watch = failed->due & DUE(STEP_WATCH);
 		const bool is_for_update = !is_for_watch && failed->due & DUE(STEP_UPDATE);
 
-		/* an inspection repeats its round by itself, and the watch its look */
-		failed->due &= ~(DUE(is_for_watch ? STEP_WATCH : STEP_UPDATE) |
-				 DUE(STEP_INSPECT) | DUE(STEP_FIND_LOST) |
-				 DUE(STEP_PROBE_LOST) | DUE(STEP_RESTORE_LOST));
+		failed->due &=
+			~(DUE(is_for_watch ? STEP_WATCH : STEP_UPDATE) | DUE(STEP_PROBE));
 		if (is_for_watch)
 			watch_failed(g, failed, err);
 		else if (is_for_update)
-			link_step_failed(g, failed, err, NULL, true);
+			update_failed(g, failed, err);
 	} else if (place == PLACE_VISIT && failed->due & DUE(STEP_VISIT_ATTACH)) {
 		dhcp_failed(g, failed, err);
 	} else if (place == PLACE_SANDBOX ? failed->aim == AIM_ATTACHED : place == PLACE_HOST) {

@@ -2,7 +2,7 @@
 /*
  * The steps that compare an allocation with the kernel, when its manager suspects a change.
  *
- *	VERIFY ─▶ LOOK_FOR, which restores a link that has appeared on the host ─▶ WATCH ─▶ FILES
+ *	VERIFY ─▶ LOOK_FOR, which restores a link that has appeared on the host ─▶ MEND ─▶ WATCH ─▶ FILES
  *
  * A device that is lost goes to the state from which all is done again: attaching, or held if it is
  * in no sandbox. A goal of its own repairs it (repair.c), so the status is written before that waits.
@@ -15,8 +15,11 @@
 #include "common/base/log.h"
 #include "common/record/check.h"
 #include "statd/allocations/given_files.h"
+#include "statd/observer/observer.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
+#include "statd/probes/probes.h"
+#include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
 
 static void tell(
@@ -230,7 +233,9 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 			 addresses_differ(allocation_row(g, a), &verdict->link->addresses)))
 		follow_node(g, a);
 	if (verdict->port && !row_needs_repair(allocation_row(g, a)))
-		port_take_state(g, a, verdict->port);
+		observer_report(g, a, SUBJECT_PORT, judge_port(verdict->port));
+	if (verdict->has_new_path.v && row_can_be_inspected(g->s, allocation_row(g, a)))
+		probes_announce(g->s, a->key, URGENCY_NETWORK, true);
 	if (row_runs_on_outdated_child(&g->s->tables, allocation_row(g, a)))
 		a->claim->chores |= DUE(STEP_UPDATE);
 	sandbox_id = allocation_sandbox(g, a);
@@ -244,6 +249,34 @@ void step_verify(struct goal *g, struct allocation *a)
 	const struct device_alloc alloc = row_alloc_with_place(allocation_row(g, a));
 
 	goal_call(g, allocation_manager(g, a), API_DEVICE_VERIFY, &alloc, NULL, on_verified);
+}
+
+/* An adapter that is being reset is no reason to use up the tries. */
+static void on_mended(struct goal *g, struct allocation *a, const struct err *err,
+	const void *result, int *fds UNUSED)
+{
+	const struct port_state *before = result;
+
+	if (err && err->kind != ERR_BUSY && g->silent == PEER_NONE) {
+		observer_report(g, a, SUBJECT_PORT,
+			(struct link_check){
+				CHECK_BAD, CAUSE_IRREPARABLE, .why = xstrdup(err->message)});
+		return;
+	}
+	if (err || !before->difference)
+		observer_report(
+			g, a, SUBJECT_PORT, (struct link_check){.cause = CAUSE_NOT_REPAIRED});
+	if (err)
+		strlist_add_once(&a->claim->suspects, a->key);
+	else
+		observer_report(g, a, SUBJECT_PORT, (struct link_check){.result = CHECK_GOOD});
+}
+
+void step_mend(struct goal *g, struct allocation *a)
+{
+	const struct device_alloc alloc = row_alloc_with_place(allocation_row(g, a));
+
+	goal_call(g, allocation_manager(g, a), API_DEVICE_MEND, &alloc, NULL, on_mended);
 }
 
 void watch_failed(struct goal *g, struct allocation *a, const struct err *err)

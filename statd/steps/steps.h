@@ -27,32 +27,20 @@ step_fn step_check;
 bool name_is_checked_by_attach(const struct goal *g, const struct allocation *a);
 
 /* step_attach.c: into a sandbox */
-step_fn step_begin_attach, step_attach, step_update, step_sysctl;
+step_fn step_begin_attach, step_attach, step_update;
+void update_failed(struct goal *g, struct allocation *a, const struct err *err);
 /* request has what differs between the steps. */
 void call_attach(struct goal *g, struct allocation *a, struct device_attach request,
 	step_answer_fn *on_answer);
 void attach_take_up(struct goal *g, struct allocation *a, const struct device_attach_result *r);
-void attach_take_update(
-	struct goal *g, struct allocation *a, const struct device_attach_result *r);
 /* The attached link has these addresses now. */
 void attach_take_addresses(
 	struct goal *g, struct allocation *a, const struct strlist *addresses);
 
-/* step_filter.c: packet filters */
-step_fn step_filter, step_guard;
-/* Marks those tables in the copy of a row as uncertain that depend on what is new in its link. */
-void filter_see_link(
-	struct alloc_row *row, const struct device_attach_result *link, bool is_new);
+/* step_apply.c: sysctls and nftables */
+step_fn step_apply;
 /* For a link that has left: a command's namespace may outlast it, and get another link of its name. */
-void filter_remove(struct goal *g, const struct alloc_row *row);
-
-/* step_tables.c: whether a running pod still has these tables and that of step_answers.c */
-step_fn step_tables;
-
-/* step_answers.c: the answers of UDP servers */
-step_fn step_answers;
-/* As filter_remove(). */
-void answers_remove(struct goal *g, const struct alloc_row *row);
+void tables_remove(struct goal *g, const struct alloc_row *row);
 
 /* step_probe.c: until a link can be used */
 step_fn step_up, step_probe, step_pause;
@@ -65,7 +53,7 @@ const struct alloc_row *detach_begin(struct goal *g, struct allocation *a);
 void detach_failed(struct goal *g, struct allocation *a, const struct err *err);
 
 /* step_verify.c: what the kernel has taken from a claim */
-step_fn step_look_for, step_verify, step_watch, step_resume;
+step_fn step_look_for, step_verify, step_mend, step_watch, step_resume;
 void watch_failed(struct goal *g, struct allocation *a, const struct err *err);
 void allocation_set_lost(struct goal *g, struct allocation *a, const char *why);
 /* Has a repair begin when the goal has ended, or leave this allocation out. */
@@ -75,11 +63,6 @@ void row_take_files(struct goal *g, struct allocation *a, struct alloc_row *row,
 	const struct file_numbers *files);
 /* For a copy of the allocation's row: if it was lost, it is repaired. */
 void row_end_loss(struct goal *g, struct allocation *a, struct alloc_row *row);
-
-/* step_restore.c: what a program has taken from a running pod */
-step_fn step_mend, step_find_lost, step_probe_lost, step_restore_lost;
-/* Takes a manager's verdict on the port, and has it mended if it differs. */
-void port_take_state(struct goal *g, struct allocation *a, const struct port_state *port);
 
 /* step_rdma.c */
 step_fn step_rdma, step_rdma_back;
@@ -137,24 +120,3 @@ void dhcp_decline_lease(struct goal *g, struct allocation *a, const struct err *
 void new_lease_postpone(struct goal *g, struct allocation *a, const struct err *err);
 /* Ends the allocation's exchange with a DHCP server. */
 void dhcp_failed(struct goal *g, struct allocation *a, const struct err *err);
-
-/* --- what the steps ask of netnsd, which a diagnosis compares with the pod ---------------- */
-
-struct filter_request {
-	struct netns_filter message; /* points into the other members */
-	struct packet_filter filters[NETNS_MAX_FILTERS];
-	char member[BOND_NAME_SIZE];
-};
-void filter_request_init(
-	const struct statd *s, const struct alloc_row *row, struct filter_request *ret);
-void filter_request_fini(struct filter_request *request);
-/* The caller frees its addresses. */
-struct netns_guard guard_request(const struct statd *s, const struct alloc_row *row);
-/* The addresses of all rows in the sandbox, sorted. `without` may be NULL. Free the result with rec_fini(). */
-struct udp_answers answers_of_sandbox(
-	const struct statd *s, const char *sandbox_id, const struct alloc_row *without);
-/* Takes a manager's report into a row that has its sandbox, and marks the step as due if the pod's table must change. */
-void answers_want(
-	const struct statd *s, struct alloc_row *row, const struct udp_answers *wanted);
-/* Whether the row has a part in the tables that this step sets. */
-bool row_has_tables_of_pod(const struct alloc_row *row);

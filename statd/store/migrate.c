@@ -5,6 +5,8 @@
 
 #include "common/record/json_member.h"
 #include "statd/addresses/claim_routes.h"
+#include "statd/addresses/link_sysctls.h"
+#include "statd/plan/claim_follow.h"
 
 #define NOT_RESTORED "its manager cannot restore it"
 #define NO_LEASE     "its address has no DHCP lease: " /* and why, at the end of Note */
@@ -137,6 +139,8 @@ void record_migrate(const json_t *tree, struct claim_record *record)
 		add_problems(old, row);
 		if (row->config && row->state.v != STATE_HELD)
 			keep_default_routes(old, row->config);
+		if (row->state.v == STATE_ATTACHED && link_is_wired(row))
+			follow_protections(row);
 		if (has_old_routes(row))
 			row->has_old_routes = (struct rec_bool){true, true};
 	}

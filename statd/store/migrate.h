@@ -6,6 +6,7 @@
  *
  *	1       has no State; it follows from the other fields
  *	1 to 5  have no Problems, but the texts Problem, NotClean and Note, and Routers.problem
+ *	1 to 5  are of running pods whose links may forward, and take advertisements unasked
  *
  * The versions 3 to 5 only kept earlier releases from reading what they could not serve.
  */

@@ -86,6 +86,7 @@ void sandbox_drop(struct sandboxes *all, struct sandbox *sandbox)
 	sandbox_close(all, sandbox);
 	HASH_DEL(all->by_id, sandbox);
 	strlist_fini(&sandbox->in_place);
+	free(sandbox->applied.v);
 	free(sandbox);
 }
 

@@ -15,6 +15,12 @@
 
 struct goal;
 
+/* What netnsd was last asked for: statd/upkeep/tables.h. */
+struct applied_table {
+	uint64_t name, digest;
+	bool is_in_force; /* netnsd has confirmed it */
+};
+
 struct sandbox {
 	UT_hash_handle hh, by_netns;
 	struct {
@@ -26,7 +32,13 @@ struct sandbox {
 	int netns_fd;
 	bool has_ended; /* the runtime has reported that, or has left it out of its list */
 	bool is_late;   /* it ran without its devices when the runtime listed it */
-	struct strlist in_place; /* keys of rows whose link a manager has seen here, while netns_fd is unknown */
+	struct strlist
+		in_place; /* keys of rows whose link a manager has seen here, while netns_fd is unknown */
+	struct {
+		struct applied_table *v;
+		size_t n;
+	} applied;
+	bool may_have_tables; /* that are not in that list: an earlier statd or attach has set them */
 	struct goal *attaches; /* that have not ended */
 	char id[];
 };
@@ -43,7 +55,8 @@ struct sandbox *sandbox_get(struct sandboxes *all, const char *id);
  * otherwise ERR_CONFLICT: as long as it has a device its namespace cannot change. If
  * duplicating fails, that is an error too, because without the descriptor no device could be
  * returned to the host. */
-[[nodiscard]] int sandbox_put(struct sandboxes *all, const char *id, int netns_fd, struct err *err);
+[[nodiscard]] int sandbox_put(
+	struct sandboxes *all, const char *id, int netns_fd, struct err *err);
 /* The ID of another sandbox with the same namespace, borrowed, or NULL. */
 const char *sandbox_of_netns(const struct sandboxes *all, const char *id, int netns_fd);
 /* The descriptor, borrowed as long as a row names the sandbox; -1 if it is unknown. */

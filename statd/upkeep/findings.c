@@ -22,25 +22,6 @@ void finding_report_end(struct statd *s, const struct alloc_row *row, const char
 		EVENT_NETWORK_RECOVERED, note);
 }
 
-bool finding_set(struct statd *s, struct alloc_row *row, enum problem_kind kind,
-	enum event_reason reason, const char *text)
-{
-	cleanup_free char *note = NULL;
-
-	if (!problem_set(row, kind, text))
-		return false;
-	config_status_changed(&s->cluster.status);
-	if (!text) {
-		note = xasprintf("the problem %s is over", problem_names[kind]);
-		finding_report_end(s, row, note);
-		return true;
-	}
-	note = row_note(row, problem_text(row, kind));
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid, reason, note);
-	return true;
-}
-
 /*
  * A VF that netclaim does not attach, as on vfio-pci, still depends on its port. The node cannot see the carrier of a whole
  * adapter that a program in the pod drives, so the fault of such a device may date from before the claim.
@@ -69,10 +50,22 @@ const char *carrier_fault(const struct statd *s, const struct alloc_row *row)
 
 bool carrier_follow(struct statd *s, struct alloc_row *row)
 {
+	const char *fault = carrier_fault(s, row);
+	cleanup_free char *note = NULL;
+
 	if (!peer_has_published(&s->peers.peer[peer_role_of_manager(row->manager)]) ||
-		!finding_set(
-			s, row, PROBLEM_NO_CARRIER, EVENT_NO_CARRIER, carrier_fault(s, row)))
+		!problem_set(row, PROBLEM_NO_CARRIER, fault))
 		return false;
+	config_status_changed(&s->cluster.status);
+	if (fault) {
+		note = row_note(row, problem_text(row, PROBLEM_NO_CARRIER));
+		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s",
+			note);
+		event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
+			EVENT_NO_CARRIER, note);
+	} else {
+		finding_report_end(s, row, "the problem no-carrier is over");
+	}
 	if (row->state.v == STATE_ATTACHED)
 		row->is_inspection_due = (struct rec_bool){true, true};
 	return true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* Problems of the network behind a pod's link. inspection.h looks for them. */
+/* Problems of the network behind a pod's link. statd/observer/ looks for them. */
 
 #include "statd/state_machine/goal.h"
 
@@ -19,10 +19,6 @@ bool is_rival_host(const struct statd *s, const struct alloc_row *row,
 
 /* Reports the end of a problem as an Event of the pod. */
 void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text);
-/* Sets a problem in the copy of a row, and reports each change to the pod. text NULL: the problem is over.
- * Returns whether it has changed. */
-bool finding_set(struct statd *s, struct alloc_row *row, enum problem_kind kind,
-	enum event_reason reason, const char *text);
 
 /* NULL: the row's link has a carrier, or is in no pod. */
 const char *carrier_fault(const struct statd *s, const struct alloc_row *row);

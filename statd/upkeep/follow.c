@@ -5,14 +5,12 @@
 
 #include "common/base/log.h"
 #include "common/base/siphash.h"
-#include "statd/plan/claim_fence.h"
-#include "statd/plan/claim_filter.h"
+#include "statd/upkeep/routers.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/plan/claim_outdated.h"
-#include "statd/addresses/link_sysctls.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/leases.h"
-#include "statd/upkeep/routers.h"
+#include "statd/upkeep/tables.h"
 
 #define HALF_HASHES (INT64_C(1) << 26) /* a reader of JSON may have no more than 53 bits */
 
@@ -132,8 +130,8 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 }
 
 /* Fails if the pod's address or link is no longer what its network gives. A held row is left to its prepare or attach. */
-[[nodiscard]] static int check_what_is_kept(
-	const struct statd *s, const struct alloc_row *row, struct err *err)
+[[nodiscard]] static int check_what_is_kept(const struct statd *s, const struct alloc_row *row,
+	const struct device_config *described, struct err *err)
 {
 	cleanup_free char *why = NULL;
 
@@ -148,6 +146,8 @@ static void set_problem(struct goal *g, struct allocation *a, struct alloc_row *
 			"%s. The %s keeps its interface, but cannot start again after a reboot",
 			why, row_is_of_command(s, row) ? "service or command" : "pod");
 	why = row_outdated_address(&s->config, row);
+	if (!why)
+		why = row_outdated_subnet(&s->config, row, described);
 	if (!why && !problem_find(row, PROBLEM_LOST)) /* a repair takes the present parent */
 		why = row_outdated_child(&s->tables, row);
 	if (!why)
@@ -168,7 +168,7 @@ static void follow_parameters(struct goal *g, struct allocation *a, struct alloc
 	int rc = follow_describe(&g->s->config.spec, row, &config, &err);
 
 	if (rc == 0)
-		rc = check_what_is_kept(g->s, row, &err);
+		rc = check_what_is_kept(g->s, row, &config, &err);
 	if (!rec_equal(&rec_device_config, &config, row->config)) {
 		follow_change(row, &config);
 		if (config_has_addresses(row->config) && row_is_watched(g->s, row))
@@ -185,6 +185,15 @@ static void follow_parameters(struct goal *g, struct allocation *a, struct alloc
 		set_problem(g, a, row, PROBLEM_OUTDATED, rc < 0 ? &err : NULL);
 }
 
+/* After a restart the row keeps its earlier filter until the runtime passes the pod. That attach then does not leave the change to
+ * the background. */
+static bool can_get_filter(
+	const struct goal *g, const struct allocation *a, const struct alloc_row *row)
+{
+	return a->aim == AIM_ATTACHED || !row_is_in_a_sandbox(row) ||
+	       row_is_attached(g->s, row, row->sandbox_id);
+}
+
 void link_describe(struct goal *g, struct allocation *a)
 {
 	const struct pool *pool;
@@ -196,25 +205,33 @@ void link_describe(struct goal *g, struct allocation *a)
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	if (can_follow(&row))
 		follow_parameters(g, a, &row);
-	if (row.state.v == STATE_ATTACHED)
-		fence_follow(&row, true);
+	if (can_get_filter(g, a, &row) &&
+		filter_is_behind(&g->s->config.spec.pools, &g->s->tables, &row)) {
+		const struct row_filter wanted =
+			filter_wanted(&g->s->config.spec.pools, &g->s->tables, &row);
+
+		free(take_ptr(row.filter));
+		if (wanted.rules.set || wanted.anti_spoofing.set)
+			row.filter = xmemdup(&wanted, sizeof(wanted));
+		a->has_new_filter = true;
+	}
 	(void)allocation_put(g, a, &row);
 }
 
 bool link_is_behind(struct statd *s, const struct alloc_row *row)
 {
-	struct link_facts facts = link_facts_of(s, row);
 	struct device_config config;
 	struct err err;
 	bool differs;
 
-	facts.lacks_answers = facts.lacks_sysctls = false;
-	if (steps_of_link(LINK_IN_USE, &facts) || problem_find(row, PROBLEM_OUTDATED))
+	if ((row->change && row->change->paths.n > 0) || problem_find(row, PROBLEM_OUTDATED) ||
+		problem_find(row, PROBLEM_FILTER) ||
+		filter_is_behind(&s->config.spec.pools, &s->tables, row))
 		return true;
 	if (!can_follow(row))
 		return false;
 	differs = follow_describe(&s->config.spec, row, &config, &err) < 0 ||
-		  check_what_is_kept(s, row, &err) < 0 ||
+		  check_what_is_kept(s, row, &config, &err) < 0 ||
 		  !rec_equal(&rec_device_config, &config, row->config);
 	rec_fini(&rec_device_config, &config);
 	return differs || cluster_hash_of(s, row).v != row->cluster_hash.v;
@@ -222,67 +239,45 @@ bool link_is_behind(struct statd *s, const struct alloc_row *row)
 
 bool row_is_behind(struct statd *s, const struct alloc_row *row)
 {
-	const struct link_facts facts = link_facts_of(s, row);
-
-	return facts.lacks_answers || facts.lacks_sysctls ||
-	       (row->state.v == STATE_ATTACHED && fence_is_outdated(row)) ||
-	       link_is_behind(s, row);
+	return row->change || problem_find(row, PROBLEM_UDP_ANSWERS) || link_is_behind(s, row);
 }
 
 /* --- the steps ---------------------------------------------------------------------------- */
 
-struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row)
+/* A filter that the link cannot have ends the attach before the device has moved. */
+static bool has_filter_first(const struct statd *s, const struct alloc_row *row)
 {
-	const struct row_filter wanted = filter_wanted(&s->config.spec.pools, &s->tables, row);
-	const struct row_filter present = filter_present(row);
-	struct netns_sysctl sysctls = {};
+	const struct pool_list *pools = &s->config.spec.pools;
+	struct err unfit;
 
-	link_sysctls(row, &sysctls);
-	free(sysctls.settings.v);
-	return (struct link_facts){
-		.has_sysctls = sysctls.settings.n > 0,
-		.has_bandwidth = filter_bandwidth(row).set,
-		.has_rdma = row_has_rdma(row),
-		.lacks_filter = wanted.rules.set != present.rules.set ||
-				wanted.rules.v != present.rules.v,
-		.lacks_guard = wanted.anti_spoofing.set != present.anti_spoofing.set ||
-			       wanted.anti_spoofing.v != present.anti_spoofing.v,
-		.lacks_settings = row->change && row->change->paths.n > 0,
-		.lacks_sysctls = row->change && row->change->sysctls.n > 0,
-		.lacks_answers = row->answers && row->answers->is_due.v,
-		.has_problem = problem_find(row, PROBLEM_FILTER),
-	};
+	return row->filter && (config_is_member(row->config) || filter_is_unknown(pools, row) ||
+				      filter_fits_row(pools, row, &unfit) < 0);
 }
 
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	struct link_facts facts = link_facts_of(g->s, row);
-	const bool is_elsewhere = stage == LINK_UNSEEN && !a->was_there;
+	const struct link_facts facts = {
+		.enters = !a->was_there && manager_type_parse(row->manager)->moves_link,
+		.has_rdma = row_has_rdma(row),
+		.needs_lease = lease_is_due(a, row),
+		.has_filter_first = stage == LINK_UNSEEN && has_filter_first(g->s, row),
+		/* unless this goal has sent the change already */
+		.lacks_settings = row->change && row->change->paths.n > 0 && !a->is_there,
+		.lacks_sysctls = row->change && row->change->sysctls.n > 0,
+		.lacks_tables =
+			stage >= LINK_UP && (problem_find(row, PROBLEM_FILTER) ||
+						    problem_find(row, PROBLEM_UDP_ANSWERS) ||
+						    tables_of_row(g->s, row).lacking),
+	};
 
-	facts.enters = is_elsewhere && manager_type_parse(row->manager)->moves_link;
-	facts.lacks_filter |= is_elsewhere && filter_present(row).rules.set;
-	facts.needs_lease = lease_is_due(a, row);
-	facts.lacks_settings &= !a->is_there; /* this goal has sent the change already */
 	a->stage = stage;
 	a->due |= steps_of_link(stage, &facts);
 }
 
-bool row_has_tables_in_pod(const struct alloc_row *row)
+bool row_has_routing_in_pod(const struct alloc_row *row)
 {
-	return config_has_routing(row->config) || (row->config && row->config->rules.n > 0) ||
-	       row->filter || filter_bandwidth(row).set || fence_of(row);
-}
-
-void link_compare(struct goal *g, struct allocation *a)
-{
-	const struct alloc_row *row = allocation_row(g, a);
-	const bool has_tables = row_has_tables_in_pod(row);
-
-	if (!row_needs_attach(row) || !(has_tables || strlist_has(&g->s->uncompared, a->key)))
-		return;
-	a->due |= DUE_IF(has_tables && can_follow(row), STEP_UPDATE) | DUE(STEP_TABLES);
-	link_reach(g, a, LINK_IN_USE);
+	return can_follow(row) && (config_has_routing(row->config) || row->config->rules.n > 0);
 }
 
 static void report_update(struct goal *g, const struct alloc_row *row)
@@ -292,9 +287,9 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 
 	/* A value with if_present is netclaim's own default, or is only being restored. The user has not changed it. */
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &row->change->sysctls)
-		if (g->now.step == STEP_SYSCTL && !(setting->value && setting->if_present.v))
+		if (g->now.step == STEP_APPLY && !(setting->value && setting->if_present.v))
 			strlist_add_once(&names, setting->leaf);
-	if (g->now.step != STEP_SYSCTL)
+	if (g->now.step != STEP_APPLY)
 		strlist_add_all(&names, &row->change->paths);
 	strlist_remove(&names, CHANGE_NODE);
 	strlist_remove(&names, CHANGE_CLUSTER);
@@ -331,7 +326,7 @@ void link_change_done(struct goal *g, struct allocation *a)
 	if (a->stage == LINK_IN_USE)
 		report_update(g, &row);
 	/* The link has taken advertisements until now, so another update deletes their addresses and routes. */
-	if (a->stage == LINK_IN_USE && g->now.step == STEP_SYSCTL &&
+	if (a->stage == LINK_IN_USE && g->now.step == STEP_APPLY &&
 		turns_advertisements_off(row.change)) {
 		strlist_add_once(&row.change->paths, CHANGE_ADVERTISED);
 		a->claim->chores |= DUE(STEP_UPDATE);
@@ -339,8 +334,8 @@ void link_change_done(struct goal *g, struct allocation *a)
 	done = *row.change;
 	rest.sysctls = done.sysctls;
 	done.sysctls = (struct link_change){}.sysctls;
-	*row.change = g->now.step == STEP_SYSCTL ? done : rest;
-	rec_fini(&rec_link_change, g->now.step == STEP_SYSCTL ? &rest : &done);
+	*row.change = g->now.step == STEP_APPLY ? done : rest;
+	rec_fini(&rec_link_change, g->now.step == STEP_APPLY ? &rest : &done);
 	if (row.change->paths.n + row.change->sysctls.n == 0) {
 		rec_fini(&rec_link_change, row.change);
 		free(take_ptr(row.change));
@@ -358,10 +353,9 @@ bool link_was_in_use(const struct allocation *a)
 	       (a->stage == LINK_UNSEEN && a->was_there && a->before == STATE_ATTACHED);
 }
 
-void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
-	const char *what, bool is_worth_a_retry)
+void link_step_failed(struct goal *g, struct allocation *a, enum problem_kind kind,
+	const struct err *err, const char *what, bool is_worth_a_retry)
 {
-	const bool is_of_filter = g->now.step == STEP_FILTER || g->now.step == STEP_GUARD;
 	struct alloc_row row;
 
 	if (a->aim == AIM_ATTACHED && !link_was_in_use(a)) {
@@ -369,7 +363,7 @@ void link_step_failed(struct goal *g, struct allocation *a, const struct err *er
 		return;
 	}
 	allocation_take(g, a, &row);
-	set_problem(g, a, &row, is_of_filter ? PROBLEM_FILTER : PROBLEM_OUTDATED, err);
+	set_problem(g, a, &row, kind, err);
 	(void)allocation_put(g, a, &row);
 	if (is_worth_a_retry)
 		a->claim->chores |= DUE(STEP_UPDATE);

@@ -14,15 +14,12 @@
 void link_describe(struct goal *g, struct allocation *a);
 /* Records the link's stage, and schedules the steps that it still needs. */
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage);
-/* Whether netclaim may have routing tables, rules or nftables in the row's pod. */
-bool row_has_tables_in_pod(const struct alloc_row *row);
-/* Schedules the steps that restore those in a running pod, although nothing has changed, and that compare a filter with its record. */
-void link_compare(struct goal *g, struct allocation *a);
-struct link_facts link_facts_of(const struct statd *s, const struct alloc_row *row);
+/* Whether netclaim may have routing tables or rules in the row's pod. An update restores those. */
+bool row_has_routing_in_pod(const struct alloc_row *row);
 
 /* Whether the row's description has changed, or its pod lacks a part of it. */
 bool row_is_behind(struct statd *s, const struct alloc_row *row);
-/* The same without the fence and the sysctls, which can follow an attach. */
+/* The same without the pod's tables and the sysctls, which can follow an attach. */
 bool link_is_behind(struct statd *s, const struct alloc_row *row);
 /* Whether its routes may cover the cluster's Services. If so, statd watches their subnets. */
 bool row_needs_services(struct statd *s, const struct alloc_row *row);
@@ -43,6 +40,6 @@ bool link_was_in_use(const struct allocation *a);
 /* The current step has put its part of row->change in force. */
 void link_change_done(struct goal *g, struct allocation *a);
 /* The current step has failed. A new link's attach fails, with `what` in its message. A running pod
- * keeps what it has, and the failure is reported. */
-void link_step_failed(struct goal *g, struct allocation *a, const struct err *err,
-	const char *what, bool is_worth_a_retry);
+ * keeps what it has, and gets this problem. */
+void link_step_failed(struct goal *g, struct allocation *a, enum problem_kind kind,
+	const struct err *err, const char *what, bool is_worth_a_retry);

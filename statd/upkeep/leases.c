@@ -49,13 +49,6 @@ static bool has_ended(const struct alloc_row *row)
 	return left.set && left.v == 0;
 }
 
-bool lease_is_over(const struct alloc_row *row)
-{
-	const struct rec_int end = learnt_of(row->config)->lease_end;
-
-	return config_withholds_lease(row->config) && end.set && end.v == 0;
-}
-
 const char *lease_known_address(const struct alloc_row *row)
 {
 	const char *former = learnt_of(row->config)->former_lease;
@@ -114,8 +107,6 @@ static void end_lease(
 	const bool is_news = !config_withholds_lease(row->config) || !has_ended(row);
 	cleanup_free char *text = describe_lack(row, why);
 
-	if (row->filter && !lease_is_over(row))
-		row->filter->anti_spoofing.v = 0;
 	lease_set_withheld(row, true);
 	config_learnt(row->config)->lease_end = (struct rec_int){0, true};
 	(void)problem_set(row, PROBLEM_CONFLICT, NULL);

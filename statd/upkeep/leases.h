@@ -25,6 +25,7 @@
  * The lease counts as over until the last line, so after an earlier kill the next statd repeats the checks.
  */
 
+#include "statd/plan/claim_lease.h"
 #include "statd/state_machine/goal.h"
 
 bool lease_can_be_renewed(const struct statd *s, const struct alloc_row *row);
@@ -43,8 +44,6 @@ void lease_take_answer(
 /* Forgets the reports about an allocation's earlier lease. */
 void lease_drop_news(struct goal *g, struct allocation *a);
 
-/* Whether the address is withheld because a server has refused it, or its lease has expired. */
-bool lease_is_over(const struct alloc_row *row);
 /* Whether the running pod takes the next address that a server grants. Not if a virtual machine in the pod
  * has the address, because that would keep the old one. */
 bool lease_is_sought(const struct statd *s, const struct alloc_row *row);

@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/upkeep/routers.h"
 
-#include <inttypes.h>
-
 #include "common/record/check.h"
-#include "common/wire/silence_advice.h"
 #include "statd/plan/claim_follow.h"
 
 static const struct next_hops *hops_of(const struct alloc_row *row)
@@ -71,8 +68,7 @@ static bool has_expired(
 	       config_takes_advertisements(row->config) && !config_refuses_routes(row->config);
 }
 
-/* The silence of a link that cannot send says nothing about its routers. */
-static bool can_send(const struct link_findings *found)
+bool link_can_send(const struct link_findings *found)
 {
 	return found->is_up.v && found->has_carrier.v && !found->is_stp_blocked.v;
 }
@@ -81,7 +77,7 @@ void routers_remember(struct alloc_row *row, const struct link_findings *found)
 {
 	struct row_routers now = {};
 
-	if (!can_send(found))
+	if (!link_can_send(found))
 		return;
 	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops)
 		LIST_ADD(&now.hops, remembered(hop, hops_of(row), found));
@@ -139,8 +135,7 @@ static bool answers_now(const struct link_findings *found, const struct next_hop
 	return now && now->answers.v;
 }
 
-/* A hop that is missing has lost its route (has_expired()). */
-static bool is_silent_in(const struct next_hops *asked, const char *address)
+bool next_hop_is_silent(const struct next_hops *asked, const char *address)
 {
 	const struct next_hop *hop = next_hop_find(asked, address);
 
@@ -259,8 +254,8 @@ bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
 
 		entry.is_mistake = (struct rec_bool){true, true};
 		if (router_problem_of(row) && hop->replaces && is_of_network(row, hop) &&
-			is_silent_in(asked, hop->address) &&
-			!is_silent_in(asked, hop->replaces) &&
+			next_hop_is_silent(asked, hop->address) &&
+			!next_hop_is_silent(asked, hop->replaces) &&
 			!strlist_has(heard_by_others, hop->address))
 			has_changed |= known_routers_set(known, &entry);
 	}
@@ -275,119 +270,11 @@ bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findi
 	return hop && next_hop_must_answer(hop);
 }
 
-/* --- the causes --------------------------------------------------------------------------- */
-
-/* For a router that the node reaches and the pod does not. */
-static char *describe_silence(const struct alloc_row *row, const struct link_findings *found)
-{
-	if (found->is_stp_blocked.v)
-		return xstrdup(STP_BLOCKS ": " ADVICE_STP);
-	if (!found->router || found->router_answers.v || !found->router_answers_node.v)
-		return NULL;
-	if (problem_find(row, PROBLEM_CONFLICT))
-		return xasprintf("the router %s does not answer the pod, because %s",
-			found->router, problem_text(row, PROBLEM_CONFLICT));
-	if (found->lacks_uplink.v)
-		return xstrdup(LACKS_UPLINK ": " ADVICE_UPLINK);
-	if (alloc_row_host_vlan(row))
-		return xasprintf(
-			"the router %s answers the node, but not the pod in VLAN %" PRId64
-			". Check the network's parent and vlan. " ADVICE_VLAN_BYPASS,
-			found->router, alloc_row_host_vlan(row));
-	return xasprintf(
-		"the router %s answers the node, but not the pod: %s. Otherwise check the network's parent and vlan",
-		found->router,
-		row->prepared->shares_mac.v ? ADVICE_ADDRESS_FILTER : ADVICE_MAC_FILTER);
-}
-
 char *routers_describe_replacement(const char *noun, const char *address, const char *replaced)
 {
 	return xasprintf(
 		"the new %s %s does not answer, but the previous one, %s, did. Check the network's gateway and routes",
 		noun, address, replaced);
-}
-
-static char *describe_loss(const struct alloc_row *row, const struct next_hop *hop,
-	const struct link_findings *found)
-{
-	const int64_t vlan =
-		row->config->vlan.v ? row->config->vlan.v : alloc_row_host_vlan(row);
-	const bool is_silent_for_node = str_equal(hop->address, found->router) &&
-					found->router_answers_node.set &&
-					!found->router_answers_node.v;
-
-	if (hop->replaces)
-		return routers_describe_replacement(
-			hop->is_router.v ? "router" : "gateway", hop->address, hop->replaces);
-	if (!hop->is_router.v)
-		return xasprintf(
-			"the gateway %s of one of the network's routes has stopped answering. Check that host",
-			hop->address);
-	if (vlan)
-		return xasprintf(
-			"the router %s has stopped answering; the pod is in VLAN %" PRId64
-			". Check the network's vlan and parent, the router, and that the node's switch port carries that VLAN",
-			hop->address, vlan);
-	return xasprintf("the router %s has stopped answering%s", hop->address,
-		is_silent_for_node
-			? " the pod and the node. Check the router, and the VLAN of the node's switch port"
-			: ". Check the router, the network's parent, and the VLAN and any address filter of the node's switch port");
-}
-
-/* --- the verdict -------------------------------------------------------------------------- */
-
-static const struct next_hop *find_lost_hop(
-	const struct alloc_row *row, const struct link_findings *found)
-{
-	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row))
-		if (can_send(found) && next_hop_must_answer(hop) &&
-			is_silent_in(&found->next_hops, hop->address))
-			return hop;
-	return NULL;
-}
-
-static bool pod_may_be_the_cause(const struct link_findings *found)
-{
-	LIST_FOR_EACH (const struct difference, difference, &found->differences)
-		if (difference->part.v == PART_LINK)
-			return true;
-	return found->is_intercepted.v;
-}
-
-struct routers_verdict routers_judge(const struct alloc_row *row,
-	const struct link_findings *found, enum routers_care care, struct silence *silence)
-{
-	const bool is_judged = !pod_may_be_the_cause(found);
-	const struct next_hop *lost =
-		is_judged && care != ROUTERS_UNWATCHED ? find_lost_hop(row, found) : NULL;
-	const bool was_silent = problem_find(row, PROBLEM_ROUTER_SILENT) != NULL;
-	cleanup_free char *of_pod = is_judged ? describe_silence(row, found) : NULL;
-	bool is_confirmed;
-
-	/* a link with a disputed address cannot ask every router */
-	if (!lost && found->router_unasked && router_problem_of(row) &&
-		problem_find(row, PROBLEM_CONFLICT))
-		return (struct routers_verdict){router_problem_of(row)->kind.v,
-			xstrdup(router_problem_of(row)->message), false};
-	silence->n_silent = lost ? silence->n_silent + 1 : 0;
-	silence->n_node_answers = lost && of_pod ? silence->n_node_answers + 1 : 0;
-	silence->n_mute =
-		routers_await_verdict(row) && !can_send(found) ? silence->n_mute + 1 : 0;
-	/* The change itself may have reset the adapter, as a new MTU does. */
-	if (silence->n_mute > 0 && silence->n_mute < SILENT_INSPECTIONS &&
-		!found->is_stp_blocked.v)
-		return (struct routers_verdict){
-			.kind = PROBLEM_ROUTER_LOST, .is_pending = true};
-	is_confirmed = silence->n_silent >= SILENT_INSPECTIONS || was_silent ||
-		       problem_find(row, PROBLEM_ROUTER_LOST);
-	/* A router that returns during an inspection also answers only the node, which asks last. So that must be seen twice. */
-	if (of_pod && (!lost || was_silent || care == ROUTERS_DIAGNOSED ||
-			      (is_confirmed && silence->n_node_answers > 1)))
-		return (struct routers_verdict){
-			.kind = PROBLEM_ROUTER_SILENT, .message = take_ptr(of_pod)};
-	return (struct routers_verdict){.kind = PROBLEM_ROUTER_LOST,
-		.message = lost && is_confirmed ? describe_loss(row, lost, found) : NULL,
-		.is_pending = lost && (!is_confirmed || of_pod)};
 }
 
 /* --- what a change has done --------------------------------------------------------------- */

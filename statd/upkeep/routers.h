@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Judges the silence of a link's routers and gateways. A host that has answered and is silent now is a fault, and so is a
+ * What a link and its node remember of routers and gateways. A host that has answered and is silent now is a fault, and so is a
  * silent one that has replaced such a host. One that has never answered is no fault, unless it answers the node.
  *
  * Pure functions of records.
@@ -11,21 +11,10 @@
 #include "common/wire/api_diagnosis.h"
 #include "statd/addresses/known_routers.h"
 
-/* So many inspections in a row must find the silence. Together they outlast a failover by VRRP, or by HSRP (10 s). */
-#define SILENT_INSPECTIONS 4
-
-/* What an inspection and its repetitions have found so far. */
-struct silence {
-	unsigned n_silent;       /* in a row, at which a host that must answer was silent */
-	unsigned n_node_answers; /* of those, in a row, at which the router answered the node */
-	unsigned n_mute;         /* in a row after a change, at which the link could not send */
-};
-
-struct routers_verdict {
-	enum problem_kind kind; /* of the message */
-	char *message;          /* which the caller frees; NULL: there is no problem */
-	bool is_pending;        /* a silence is not confirmed yet */
-};
+/* The silence of a link that cannot send says nothing about its routers. */
+bool link_can_send(const struct link_findings *found);
+/* Also true for a hop that is not in the list: the kernel has dropped its route. */
+bool next_hop_is_silent(const struct next_hops *asked, const char *address);
 
 /* Makes the hops of the row's copy those of the findings, and keeps what it knows of each. */
 void routers_remember(struct alloc_row *row, const struct link_findings *found);
@@ -50,15 +39,6 @@ bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
 char *routers_describe_replacement(const char *noun, const char *address, const char *replaced);
 /* Whether the link's router, or the one that it replaces, has answered on this network. */
 bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findings *found);
-
-enum routers_care {
-	ROUTERS_UNWATCHED, /* only a router that answers the node is reported */
-	ROUTERS_WATCHED,
-	ROUTERS_DIAGNOSED, /* watched, and a router that answers the node is reported at once */
-};
-/* Call this after routers_remember(). */
-struct routers_verdict routers_judge(const struct alloc_row *row,
-	const struct link_findings *found, enum routers_care care, struct silence *silence);
 
 /* Whether a change may give the link other next hops. change may be NULL. */
 bool routers_may_change(const struct link_change *change);

@@ -6,6 +6,7 @@
  *	preparing or releasing            free it: its goal has failed, or has ended with statd
  *	in a sandbox that has ended       detach it: only statd's descriptor keeps that namespace alive
  *	its manager suspects a change     verify it (step_verify.c)
+ *	the observer has read it          judge that, and make its repairs (statd/observer/observer.h)
  *	no longer in the claim's object   free it, for the claim that needs it (holder.c) or if its pod has ended
  *
  * Files, leases and changes of the description are chores for the allocations that have some. A free is tried until it succeeds.
@@ -19,6 +20,7 @@
 #include "statd/plan/claim_outdated.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
+#include "statd/upkeep/tables.h"
 #include "statd/upkeep/leases.h"
 
 #define DHCP_PAUSES 3
@@ -139,18 +141,12 @@ static uint64_t chores_of(const struct goal *g, const struct table_row *at)
 		row_was_attached(row) && strlist_has(&claim->appeared, at->key);
 	const bool is_set_up = row_was_attached(row) || row->state.v == STATE_PREPARED ||
 			       row_needs_repair(row);
-	const bool can_be_inspected = row_can_be_inspected(g->s, row);
-	/* an address that waits for its record is not lost */
-	const bool awaits_record = row->change && strlist_has(&g->s->unrecorded, claim->uid);
 	const bool is_suspected =
 		is_set_up && (has_appeared || strlist_has(&claim->suspects, at->key));
 
 	return DUE_IF(has_appeared, STEP_LOOK_FOR) | DUE_IF(is_suspected, STEP_VERIFY) |
 	       (claim->chores & DUE(STEP_RENEW) ? lease_steps_of_renewal(g->s, row) : 0) |
-	       (claim->chores &
-		       (DUE_IF(can_be_inspected, STEP_INSPECT) |
-			       DUE_IF(can_be_inspected && !awaits_record, STEP_FIND_LOST) |
-			       DUE_IF(lacks_files(g->s, row), STEP_FILES)));
+	       (claim->chores & DUE_IF(lacks_files(g->s, row), STEP_FILES));
 }
 
 static void choose_row(struct settle *st, const struct table_row *at)
@@ -186,12 +182,10 @@ static void choose_row(struct settle *st, const struct table_row *at)
 		a->due = chores_of(g, at);
 		if (claim->chores & DUE(STEP_UPDATE))
 			link_describe(g, a);
-		if (claim->chores & DUE(STEP_UPDATE) &&
+		if (claim->chores & (DUE(STEP_UPDATE) | DUE(STEP_APPLY)) &&
 			can_be_updated(g->s, allocation_row(g, a)))
 			link_reach(g, a, LINK_IN_USE);
-		if (claim->chores & DUE(STEP_TABLES) &&
-			can_be_updated(g->s, allocation_row(g, a)))
-			link_compare(g, a);
+		g->s->goals.observe(g, a);
 	}
 }
 
@@ -310,7 +304,8 @@ void settle_after(struct goal *g)
 			next->retry.attempts = g->retry.attempts;
 		/* a filter must not wait for the peer of another chore */
 		retry_later(&g->s->goals.retries, &next->retry,
-			turn->claim->chores & DUE(STEP_UPDATE) ? PEER_NETNSD : g->silent,
+			turn->claim->chores & (DUE(STEP_UPDATE) | DUE(STEP_APPLY)) ? PEER_NETNSD
+										   : g->silent,
 			RETRY_NO_LIMIT);
 	}
 }
@@ -377,4 +372,38 @@ void settle_gone(struct statd *s, const char *claim_uid)
 {
 	if (!s->stopping && table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, claim_uid))
 		settle_soon(s, claim_uid)->is_gone = true;
+}
+
+/* One link is enough for the tables of the whole pod. A filter that has failed has its own retries. */
+static void settle_tables_of_pod(struct statd *s, const struct sandbox *sandbox)
+{
+	unsigned kinds = ALL_TABLES;
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox->id) {
+		const unsigned own = problem_find(row, PROBLEM_FILTER) ? TABLES_OF_LINK : 0;
+
+		if (!row_is_attached(s, row, sandbox->id) ||
+			!(tables_of_row(s, row).untried & kinds & ~own))
+			continue;
+		settle_soon(s, row->claim_uid)->chores |= DUE(STEP_APPLY);
+		kinds = TABLES_OF_LINK;
+	}
+}
+
+void settle_tables(const struct goal *g)
+{
+	const struct sandbox *last = NULL;
+
+	for (const struct turn *turn = g->turns; turn; turn = turn->sibling)
+		FOR_EACH_ALLOC_ROW_WITH (row, &g->s->tables, ALLOC_BY_CLAIM, turn->claim->uid) {
+			const struct sandbox *sandbox =
+				row->sandbox_id
+					? sandbox_find(&g->s->sandboxes, row->sandbox_id)
+					: NULL;
+
+			if (sandbox && sandbox != last && !sandbox->has_ended &&
+				!g->s->stopping)
+				settle_tables_of_pod(g->s, sandbox);
+			last = sandbox;
+		}
 }

@@ -9,6 +9,8 @@
 struct node_claim *settle_soon(struct statd *s, const char *claim_uid);
 /* For the runner: has the claims of a goal that has ended settle later, if they must. */
 void settle_after(struct goal *g);
+/* For a goal that has changed rows: has each claim of their pods settle whose tables now differ. */
+void settle_tables(const struct goal *g);
 
 /* draplugind has connected: has it write the files that are due. */
 void settle_files(struct statd *s);

@@ -525,7 +525,7 @@ class Walker:
             self._live_once(daemons_of(self.manager))
             traces.append([point for point in self.node.proxy.trace if point.phase != "between"])
         # an inspection comes by a timer, so only into a life that a busy machine has slowed down
-        points = [point for point in traces[0] if point in set(traces[1]) and point.method != "device.inspect"]
+        points = [point for point in traces[0] if point in set(traces[1]) and point.method not in ("device.read", "netns.read")]
         left_out = set(traces[0]).symmetric_difference(traces[1])
         return [Boundary(point, side) for point in points for side in ("before", "after")], sorted(left_out, key=str)
 

@@ -62,7 +62,6 @@ RECORDS = {
     "device.setup": (ALLOCATION, {"device": DEVICE}),
     "device.check": ({"names": ["net1", "net2"], "claimUIDs": [UID]}, {}),
     "device.attach": (ATTACH, {"ifName": "net1", "wasThere": False, "device": DEVICE, "note": "it is not leased"}),
-    "device.probe": ({"ifName": "net1", "ipv6": True, "slaac": True}, {"waitsFor": "dad", "ips": ["fd00::5/64"]}),
     "device.rdma": ({"allocation": ALLOCATION, "ifName": "net1", "ips": ["10.0.0.2/24"]},
                     {"device": DEVICE | {"needs": {"rdma": "mlx5_2", "rdmaIndex": 2}}, "unfinished": "the record"}),
     "device.count": ({"devices": [{"name": "dummy0", "link": {"netnsID": 0, "ifIndex": 7, "identity": "dummy"}}, {"name": "vf"}]},
@@ -72,8 +71,10 @@ RECORDS = {
     "netns.rdma": ({"index": 2}, {}),
     "device.audit": ({"claimUIDs": [UID]}, {"leftovers": [ALLOCATION]}),
     "netns.socket": ({"protocol": "route"}, {}),
-    "netns.sysctl": ({"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "arp_filter", "value": "1"},
-                                                      {"family": "ipv6.neigh", "leaf": "gc_stale_time", "value": "61"}]}, {}),
+    "netns.apply": ({"sysctls": {"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "arp_filter", "value": "1"},
+                                                                 {"family": "ipv6.neigh", "leaf": "gc_stale_time", "value": "61"}]},
+                     "tables": [{"kind": "guard", "link": "net1", "guard": {"antiSpoofing": True}}, {"kind": "fence"}]},
+                    {"tables": [{}, {"code": "invalid", "message": "no nftables"}]}),
     "address.take": ({"id": f"{UID}.dummy0", "pool": "storage", "ipam": {"type": "host-local", "ranges": [[{"subnet": "10.9.0.0/24"}]]},
                       "podNamespace": "default", "podName": "app", "podUID": POD_UID},
                      {"addresses": ["10.9.0.2/24"], "routes": [{"destination": "10.0.0.0/8", "gateway": "10.9.0.1"}]}),
@@ -149,7 +150,7 @@ def rpc():
     write("rpc", "requests", stream(0, 0, *requests("manager.hello", "manager.devices", "claim.prepare", "status")))
     write("rpc", "held-requests", stream(0, 1, *requests("claim.prepare", "pod.detach", "device.setup")))
     write("rpc", "two-descriptors", stream(2, 0, *requests("device.attach", "status")))
-    write("rpc", "descriptor-each", stream(2, 0, *requests("netns.socket", "netns.sysctl")))
+    write("rpc", "descriptor-each", stream(2, 0, *requests("netns.socket", "netns.apply")))
     write("rpc", "stray-descriptor", stream(1, 0, *requests("status")))
     write("rpc", "descriptor-missing", stream(1, 0, *requests("device.attach")))
     write("rpc", "too-many-descriptors", stream(5, 0, *requests("device.attach")))

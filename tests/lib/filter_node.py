@@ -106,4 +106,4 @@ def tamper(node, *injections):
 
 
 def without_nftables(node):
-    tamper(node, "socket:error=EPROTONOSUPPORT:when=1")
+    tamper(node, "socket:error=EPROTONOSUPPORT:when=1..2")

@@ -38,11 +38,9 @@ MAX_FDS = 16
 DESCRIPTORS = {
     "device.check": (1, 0),
     "device.attach": (2, 0),
-    "device.probe": (1, 0),
     "device.solicit": (1, 0),
     "device.watch": (1, 0),
-    "device.inspect": (1, 0),
-    "device.try": (2, 0),
+    "device.read": (1, 0),
     "device.rdma": (2, 0),
     "netns.rdma": (1, 0),
     "device.detach": (2, 0),
@@ -51,7 +49,8 @@ DESCRIPTORS = {
     "address.lease": (1, 0),
     "address.renew": (1, 0),
     "address.release": (1, 0),
-    "netns.sysctl": (1, 0),
+    "netns.apply": (1, 0),
+    "netns.read": (1, 1),
     "pod.attach": (1, 0),
 }
 

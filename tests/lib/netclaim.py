@@ -311,9 +311,8 @@ class MockManager:
                    "device.observe": self._observe, "device.recover": self._setup, "device.free": self._empty,
                    "device.check": self._check, "device.attach": self._attach,
                    "device.detach": self._detach, "device.reclaim": self._reclaim}
-        methods |= {f"device.{name}": self._empty for name in ("inspect", "watch", "try", "ask", "solicit")}
+        methods |= {f"device.{name}": self._empty for name in ("read", "watch", "ask", "solicit")}
         methods["device.survey"] = lambda _: {"hash": 1}
-        methods["device.probe"] = lambda _: {"waitsFor": "nothing"}
         methods["device.verify"] = self._verify
         self.peer = mprpc.connect(netclaim.runtime_dir / "manager.sock",
                                   {name: self._recorded(name, handler) for name, handler in methods.items()})
@@ -348,6 +347,10 @@ class MockManager:
 
     def _recorded(self, name, handler):
         def handle(_, params, fds):
+            if params.get("trial") or params.get("stage") == "probe":  # neither attaches anything
+                for fd in fds:
+                    os.close(fd)
+                return {"ifName": params["ifName"], "tried": {}, "probed": {"waitsFor": "nothing"}}
             self.calls.append((name, params))
             device = params.get("device") or params.get("allocation", {}).get("device") or {}
             failure = self.failures.get((name, device.get("name")))

@@ -18,6 +18,7 @@ import json
 import subprocess
 import uuid
 
+import mprpc
 import netclaim as nc
 from procs import BUILD, patient, wait_for
 
@@ -146,6 +147,13 @@ class Node(nc.Netclaim):
             self.manager = process
         self.daemons[name] = process
         return process
+
+    def play_draplugind(self):
+        """Some attaches wait until the files of the containers are written."""
+        self.front = mprpc.connect(
+            self.runtime_dir / "front.sock", {"claim.changed": lambda *_: {}}
+        )
+        self.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
 
     def via_of(self, name):
         """The command by which this daemon is started."""

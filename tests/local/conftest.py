@@ -3,12 +3,14 @@
 events and logs are shown."""
 
 import pytest
+import yaml
 
 import clients
 import demo
 import lan_pods
 import leftovers
 import local_cluster
+from procs import ROOT
 
 
 def pytest_collection_modifyitems(items):
@@ -63,3 +65,20 @@ def workloads(cluster, chart):
     cluster.shell(demo.ROLLOUT)
     yield
     lan_pods.delete_all(cluster)
+
+
+@pytest.fixture
+def set_networks(cluster, workloads):
+    """Installs further networks and values beside the first ones, until the end of the test."""
+    [lan] = yaml.safe_load((ROOT / "k8s/lan/values.yaml").read_text())["networks"]
+
+    def apply(*networks, **more):
+        path = cluster.desk / "changed.yaml"
+        path.write_text(yaml.safe_dump({"networks": [lan, *networks]} | more))
+        cluster.shell(f"helm upgrade netclaim k8s --namespace=kube-system --values={path}")
+        cluster.kubectl("--namespace=kube-system", "rollout", "status", "daemonset/netclaim")
+        cluster.shell("helm test netclaim --namespace=kube-system --logs")
+
+    yield apply
+    lan_pods.delete_all(cluster)
+    apply()

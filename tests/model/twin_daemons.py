@@ -25,6 +25,7 @@ class HoldingProxy(rpc_proxy.Proxy):
     def __init__(self, *arguments):
         self.is_holding = False
         self.last_message = time.monotonic()
+        self.calls = []  # the method of each request of statd
         self._left, self._method = 0, None
         self._released = threading.Event()
         super().__init__(*arguments)
@@ -45,6 +46,8 @@ class HoldingProxy(rpc_proxy.Proxy):
     def _hit(self, point, side):
         self.trace.clear()
         self.last_message = time.monotonic()
+        if (side, point.direction, point.kind) == ("before", rpc_proxy.DOWN, "request"):
+            self.calls.append(point.method)
         if side == "before" and point.method.startswith(self._method or ("device.", "netns.")):
             self._left -= 1
             if self._left == 0:

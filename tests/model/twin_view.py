@@ -31,6 +31,7 @@ SOURCE_TABLES = 10000  # plus the link's index: the table of sourceRouting
 ANSWER_TABLES = 2120000000  # the same for its router
 CHOSEN_PRIORITIES = range(32000, 32766)  # netclaim chooses these for rules without a priority
 CLUSTER_PROTOCOL = "112"
+DIGEST = "digest-"  # the name of this chain depends on the pod's own addresses
 OWN_LINKS = ("lo", "eth0")
 LISTS = {
     "routes": "route show table all",
@@ -178,6 +179,8 @@ def nftables_lines(pod, names):
             chain = fields["family"], fields["table"], fields["chain"]
             positions[chain] += 1
             kind = f"rule {positions[chain]}"
+        if fields.get("chain", fields.get("name", "")).startswith(DIGEST):
+            continue
         if "timeout" in fields:  # the pod's traffic fills this set
             fields.pop("elem", None)
         for counted in "packets", "bytes", "size":  # the size counts foreign elements, too

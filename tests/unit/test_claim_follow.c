@@ -45,7 +45,7 @@ static void set_offer(struct node *n, const char *text)
 	rec_of(&rec_address_result, text, n->row.offer);
 }
 
-/* The paths, "-" before what is removed, each sysctl with its value, and the filters that must be set again. */
+/* The paths, "-" before what is removed, and each sysctl with its value. */
 static char *change_text(const struct alloc_row *row)
 {
 	static const struct link_change none;
@@ -62,10 +62,6 @@ static char *change_text(const struct alloc_row *row)
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &c->sysctls)
 		strlist_printf(
 			&words, "%s=%s", setting->leaf, setting->value ? setting->value : "");
-	if (row->filter && row->filter->rules.v == 0)
-		strlist_add(&words, "filter");
-	if (row->filter && row->filter->anti_spoofing.v == 0)
-		strlist_add(&words, "guard");
 	return words.n > 0 ? strlist_join(&words, " ") : xstrdup("");
 }
 
@@ -286,35 +282,35 @@ static const struct {
 } changes[] = {
 	{NULL, SYSCTL("'a': '1'"), SYSCTL("'a': '1'"), ""},
 	{NULL, SYSCTL("'a': '1', 'b': '1', 'c': '1'"), SYSCTL("'b': '1', 'c': '2', 'd': '1'"),
-		"a= c=2 d=1 guard"},
-	{NULL, SYSCTL("'a': '1'"), "{'interfaceSysctlIPv6': {'a': '1'}}", "a= a=1 guard"},
-	{SYSCTL("'a': '0'"), SYSCTL("'a': '1'"), SYSCTL("'a': '2'"), "a=2 guard"},
+		"a= c=2 d=1"},
+	{NULL, SYSCTL("'a': '1'"), "{'interfaceSysctlIPv6': {'a': '1'}}", "a= a=1"},
+	{SYSCTL("'a': '0'"), SYSCTL("'a': '1'"), SYSCTL("'a': '2'"), "a=2"},
 	{NULL, "{'interface': {'mtu': 1400}}", "{'interface': {'txQueueLen': 5}}",
-		"interface.mtu interface.txQueueLen guard"},
+		"interface.mtu interface.txQueueLen"},
 	{NULL, "{'routes': [" FAR ", {'destination': '10.8.0.0/16'}]}", "{'routes': [" FAR "]}",
-		"routes -route:10.8.0.0/16 guard"},
+		"routes -route:10.8.0.0/16"},
 	{"{'routes': [" FAR "]}", "{'routes': [" FAR ", {'destination': '10.8.0.0/16'}]}", "{}",
-		"routes -route:10.9.0.0/16 -route:10.8.0.0/16 guard"},
+		"routes -route:10.9.0.0/16 -route:10.8.0.0/16"},
 	{NULL, "{'routes': [" FAR "]}",
 		"{'routes': [{'destination': '10.8.0.0/16'}, {'destination': '10.7.0.0/16'}, " FAR
 		"]}",
-		"routes guard"},
+		"routes"},
 	{NULL, "{'neighbors': [" NEIGHBOR(7) ", " NEIGHBOR(8) "]}",
-		"{'neighbors': [" NEIGHBOR(8) "]}", "neighbors -neighbor:10.0.0.7 guard"},
+		"{'neighbors': [" NEIGHBOR(8) "]}", "neighbors -neighbor:10.0.0.7"},
 	{NULL, "{'rules': [{'table': 5}]}", "{'rules': [{'table': 5}, {'table': 6}]}",
-		"rules -rule:5 guard"},
+		"rules -rule:5"},
 	{NULL, "{'rules': [{'table': 5}]}",
-		"{'rules': [{'table': 5}], 'interface': {'mtu': 1400}}", "interface.mtu guard"},
-	{NULL, "{}", "{'ingress': []}", "filter"},
-	{NULL, "{'egress': []}", "{}", "filter"},
+		"{'rules': [{'table': 5}], 'interface': {'mtu': 1400}}", "interface.mtu"},
+	{NULL, "{}", "{'ingress': []}", ""},
+	{NULL, "{'egress': []}", "{}", ""},
 	{NULL, "{" STATIC "}", "{" STATIC ", 'interfaceSysctlIPv6': {'accept_ra': '0'}}", ""},
 	{NULL, "{" STATIC ", 'interfaceSysctlIPv6': {'accept_ra': '2'}}", "{" STATIC "}",
-		CHANGE_ADVERTISED " accept_ra=0 guard"},
+		CHANGE_ADVERTISED " accept_ra=0"},
 	{NULL, "{}", "{'interfaceSysctlIPv6': {'accept_ra': '0'}}",
-		CHANGE_ADVERTISED " accept_ra=0 guard"},
+		CHANGE_ADVERTISED " accept_ra=0"},
 	{NULL, "{" STATIC "}",
 		"{" STATIC ", 'learnt': {'lease': '10.0.0.5/24', 'leaseWithheld': true}}",
-		CHANGE_LEASE " guard"},
+		CHANGE_LEASE ""},
 };
 
 static void change_to(struct alloc_row *row, const char *text)
@@ -333,7 +329,6 @@ START_TEST(difference_of_two_descriptions)
 
 	node_init(
 		&n, NULL, changes[_i].earlier ? changes[_i].earlier : changes[_i].before, NULL);
-	n.row.filter = NEW(struct row_filter, {1, true}, {1, true});
 	if (changes[_i].earlier)
 		change_to(&n.row, changes[_i].before);
 	change_to(&n.row, changes[_i].now);

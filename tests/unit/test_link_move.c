@@ -311,8 +311,8 @@ static void result_fini(struct device_attach_result *r)
 
 static int give_so(const char *if_name, bool keep_down, struct device_attach_result *ret)
 {
-	const struct device_attach a = {
-		.if_name = (char *)(uintptr_t)if_name, .keep_down = {.v = keep_down}};
+	const struct device_attach a = {.if_name = (char *)(uintptr_t)if_name,
+		.stage = {.v = keep_down ? ATTACH_DOWN : ATTACH_ENTER}};
 
 	return link_give(&t.ends, MARK, &t.origin, &a, ret, &t.err);
 }
@@ -393,7 +393,8 @@ END_TEST
 
 START_TEST(link_returns_into_its_bridge)
 {
-	cleanup_link_info struct link_info link = get(&t.host, LINK), bridge = {}, port = {}, back = {};
+	cleanup_link_info struct link_info link = get(&t.host, LINK), bridge = {}, port = {},
+					   back = {};
 
 	OK(nl_link_add(&t.host, "br0", "bridge", "02:00:00:00:00:b0", 0, &t.err));
 	bridge = get(&t.host, "br0");
@@ -547,7 +548,9 @@ START_TEST(name_taken_meanwhile_brings_the_link_back)
 
 	requests.before_move = take_name_in_pod;
 	FAIL(give(ways[_i].if_name, &ret));
-	ck_assert_int_eq(t.err.kind, _i ? ERR_CONFLICT : ERR_NAME_TAKEN); /* the second moves under a name of its own */
+	ck_assert_int_eq(
+		t.err.kind, _i ? ERR_CONFLICT
+			       : ERR_NAME_TAKEN); /* the second moves under a name of its own */
 	assert_on_host();
 }
 END_TEST
@@ -645,7 +648,7 @@ static int load_xdp(void)
 		.prog_type = BPF_PROG_TYPE_XDP,
 		.insn_cnt = ARRAY_SIZE(code),
 		.insns = (uintptr_t)code,
-		.license = (uintptr_t) "GPL",
+		.license = (uintptr_t)"GPL",
 	};
 
 	return (int)syscall(SYS_bpf, BPF_PROG_LOAD, &attr, sizeof(attr));
@@ -1027,7 +1030,8 @@ END_TEST
 /* --- values that the kernel refuses ------------------------------------------------------- */
 
 static const int refusals[] = {
-	EINVAL, ERANGE, EOPNOTSUPP, EPERM, EACCES, EADDRNOTAVAIL, EEXIST, ENOSPC, 524 /* ENOTSUPP */
+	EINVAL, ERANGE, EOPNOTSUPP, EPERM, EACCES, EADDRNOTAVAIL, EEXIST, ENOSPC,
+	524 /* ENOTSUPP */
 };
 
 /* Down, rename and move come first: before those the link is in the pod. */
@@ -1045,7 +1049,8 @@ START_TEST(any_value_that_is_refused_is_a_difference)
 		ck_assert(has_marked(&t.host));
 		all = requests.n < n;
 		requests_reset(0, 0);
-		ck_assert_int_eq(take(), 0); /* as when the claim is freed: all is tried again */
+		ck_assert_int_eq(
+			take(), 0); /* as when the claim is freed: all is tried again */
 		assert_on_host();
 		if (all)
 			break;

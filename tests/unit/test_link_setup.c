@@ -32,19 +32,19 @@
 #define NET1 "net1"
 #define MARK "netclaim:1f0c-uid:vf0"
 
-#define ALL_OPTIONS                                                                                              \
-	"{'interface': {'hardwareAddr': '02:00:00:00:00:77', 'mtu': 1400, 'txQueueLen': 33, 'gsoMaxSize': 32000,"  \
-	"   'gsoIPv4MaxSize': 31000, 'groMaxSize': 30000, 'promiscuous': true, 'allMulticast': true,"              \
+#define ALL_OPTIONS                                                                                               \
+	"{'interface': {'hardwareAddr': '02:00:00:00:00:77', 'mtu': 1400, 'txQueueLen': 33, 'gsoMaxSize': 32000," \
+	"   'gsoIPv4MaxSize': 31000, 'groMaxSize': 30000, 'promiscuous': true, 'allMulticast': true,"             \
 	"   'addrGenMode': 'none', 'addresses': ['10.5.0.2/24', 'fd05:0::2/64',"                                  \
 	"   {'address': '10.6.0.2/32', 'peer': '10.6.0.1'},"                                                      \
-	"   {'address': '10.5.1.2/24', 'broadcast': '10.5.1.255', 'metric': 9, 'validLifetime': 1000}]},"          \
-	" 'routes': [{'destination': 'default', 'gateway': '10.5.0.1', 'source': '10.5.0.2', 'advMSS': 1200},"     \
+	"   {'address': '10.5.1.2/24', 'broadcast': '10.5.1.255', 'metric': 9, 'validLifetime': 1000}]},"         \
+	" 'routes': [{'destination': 'default', 'gateway': '10.5.0.1', 'source': '10.5.0.2', 'advMSS': 1200},"    \
 	"   {'destination': 'default', 'gateway': 'fd05::1', 'source': 'fd05::2'},"                               \
 	"   {'destination': '10.7.0.0/16', 'scope': 253, 'metric': 7, 'mtu': 1300},"                              \
-	"   {'destination': '10.8.0.0/16', 'gateway': '10.9.9.9', 'onLink': true, 'table': 100}],"                 \
-	" 'rules': [{'source': '10.5.0.0/24', 'table': 100}, {'destination': 'fd09::/64', 'table': 101},"          \
-	"   {'incoming': true, 'mark': 7, 'priority': 500}, {'source': '10.6.0.0/24', 'table': 100}],"             \
-	" 'neighbors': [{'destination': '10.5.0.9', 'hardwareAddr': '02:00:00:00:00:09'},"                         \
+	"   {'destination': '10.8.0.0/16', 'gateway': '10.9.9.9', 'onLink': true, 'table': 100}],"                \
+	" 'rules': [{'source': '10.5.0.0/24', 'table': 100}, {'destination': 'fd09::/64', 'table': 101},"         \
+	"   {'incoming': true, 'mark': 7, 'priority': 500}, {'source': '10.6.0.0/24', 'table': 100}],"            \
+	" 'neighbors': [{'destination': '10.5.0.9', 'hardwareAddr': '02:00:00:00:00:09'},"                        \
 	"   {'destination': 'fd05::9', 'hardwareAddr': '02:00:00:00:00:09'},"                                     \
 	"   {'destination': '10.5.0.10', 'proxy': true}]}"
 
@@ -128,14 +128,16 @@ static void add_address(int ifindex, const char *local)
 	OK(nl_address_add(&t.host, ifindex, &a, &t.err));
 }
 
-static void add_route(int ifindex, const char *destination, const char *gateway, const char *source)
+static void add_route(
+	int ifindex, const char *destination, const char *gateway, const char *source)
 {
 	struct link_route route = {.table = RT_TABLE_MAIN,
 		.ifindex = ifindex,
 		.metric = 55,
 		.proto = RTPROT_STATIC,
 		.type = RTN_UNICAST,
-		.scope = *gateway || strchr(destination, ':') ? RT_SCOPE_UNIVERSE : RT_SCOPE_LINK};
+		.scope = *gateway || strchr(destination, ':') ? RT_SCOPE_UNIVERSE
+							      : RT_SCOPE_LINK};
 
 	route.metrics[RTAX_INITCWND] = 20;
 	route.destination = ip_prefix_from(destination);
@@ -149,7 +151,9 @@ static void set_up(void)
 {
 	const struct link_neighbor neighbors[] = {
 		{.address = ip_prefix_from("10.1.0.7"), .mac = "02:00:00:00:00:07"},
-		{.address = ip_prefix_from("fd01::7"), .mac = "02:00:00:00:00:07", .flags = NTF_ROUTER},
+		{.address = ip_prefix_from("fd01::7"),
+			.mac = "02:00:00:00:00:07",
+			.flags = NTF_ROUTER},
 		{.address = ip_prefix_from("10.1.0.8"), .flags = NTF_PROXY},
 	};
 	cleanup_link_info struct link_info link = {};
@@ -206,7 +210,9 @@ static void ask_for(const char *text)
 static int give(bool keep_down, struct device_attach_result *ret)
 {
 	struct device_alloc alloc = {.config = &t.config};
-	const struct device_attach a = {.allocation = &alloc, .if_name = NET1, .keep_down = {.v = keep_down}};
+	const struct device_attach a = {.allocation = &alloc,
+		.if_name = NET1,
+		.stage = {.v = keep_down ? ATTACH_DOWN : ATTACH_ENTER}};
 
 	return link_give(&t.ends, MARK, &t.origin, &a, ret, &t.err);
 }
@@ -244,8 +250,9 @@ static void describe_rules(int family, struct buf *to)
 	for (size_t i = 0; i < list.n; i++) {
 		const struct link_rule *r = &list.v[i];
 
-		buf_printf(to, "rule %u from %s to %s mark %u/%u by %s table %u\n", r->priority, ip_prefix_text(&r->source).s,
-			ip_prefix_text(&r->destination).s, r->mark, r->mask, r->incoming, r->table);
+		buf_printf(to, "rule %u from %s to %s mark %u/%u by %s table %u\n", r->priority,
+			ip_prefix_text(&r->source).s, ip_prefix_text(&r->destination).s,
+			r->mark, r->mask, r->incoming, r->table);
 	}
 }
 
@@ -257,7 +264,8 @@ static void describe_neighbors(int ifindex, struct buf *to)
 	for (int v6 = 0; v6 < 2; v6++) /* their order is that of a hash */
 		for (size_t i = 0; i < list.n; i++)
 			if (*list.v[i].mac && ip_prefix_is_v6(&list.v[i].address) == v6)
-				buf_printf(to, "neighbor %s %s\n", ip_address_text(&list.v[i].address).s, list.v[i].mac);
+				buf_printf(to, "neighbor %s %s\n",
+					ip_address_text(&list.v[i].address).s, list.v[i].mac);
 	for (size_t i = 0; i < list.n; i++)
 		if (!*list.v[i].mac)
 			buf_printf(to, "neighbor %s \n", ip_address_text(&list.v[i].address).s);
@@ -273,16 +281,17 @@ static char *describe(void)
 
 	ck_assert_str_eq(link.alias, MARK);
 	ck_assert(link.up);
-	buf_printf(&to, "%s mtu %u txqlen %u gso %u %u gro %u flags 0x%x addrgenmode %d\n", link.mac,
-		link.numbers[LINK_MTU], link.numbers[LINK_TX_QUEUE_LEN], link.numbers[LINK_GSO_MAX_SIZE],
-		link.numbers[LINK_GSO_IPV4_MAX_SIZE], link.numbers[LINK_GRO_MAX_SIZE], link.flags & LINK_FLAGS,
-		link.addr_gen_mode);
+	buf_printf(&to, "%s mtu %u txqlen %u gso %u %u gro %u flags 0x%x addrgenmode %d\n",
+		link.mac, link.numbers[LINK_MTU], link.numbers[LINK_TX_QUEUE_LEN],
+		link.numbers[LINK_GSO_MAX_SIZE], link.numbers[LINK_GSO_IPV4_MAX_SIZE],
+		link.numbers[LINK_GRO_MAX_SIZE], link.flags & LINK_FLAGS, link.addr_gen_mode);
 	OK(nl_address_list_all(&t.pod, link.ifindex, &addresses, &t.err));
 	for (size_t i = 0; i < addresses.n; i++) {
 		const struct link_address *a = &addresses.v[i];
 
 		if (a->peer.bits)
-			buf_printf(&to, "address %s peer %s", ip_address_text(&a->local).s, ip_prefix_text(&a->peer).s);
+			buf_printf(&to, "address %s peer %s", ip_address_text(&a->local).s,
+				ip_prefix_text(&a->peer).s);
 		else
 			buf_printf(&to, "address %s", ip_prefix_text(&a->local).s);
 		if (a->metric)
@@ -294,9 +303,12 @@ static char *describe(void)
 		const struct link_route *r = &routes.v[i];
 
 		if (!route_is_of_the_kernel(r) && r->table != CANARY_TABLE)
-			buf_printf(&to, "route %s via %s from %s table %u metric %u mtu %u advmss %u\n",
-				ip_prefix_text(&r->destination).s, ip_address_text(&r->gateway).s, ip_address_text(&r->source).s,
-				r->table, r->metric, r->metrics[RTAX_MTU], r->metrics[RTAX_ADVMSS]);
+			buf_printf(&to,
+				"route %s via %s from %s table %u metric %u mtu %u advmss %u\n",
+				ip_prefix_text(&r->destination).s,
+				ip_address_text(&r->gateway).s, ip_address_text(&r->source).s,
+				r->table, r->metric, r->metrics[RTAX_MTU],
+				r->metrics[RTAX_ADVMSS]);
 	}
 	describe_rules(AF_INET, &to);
 	describe_rules(AF_INET6, &to);
@@ -453,7 +465,8 @@ END_TEST
 static const struct {
 	const char *config, *message;
 } refused[] = {
-	{"{'interface': {'addresses': ['10.5.0.2/24', 'ff02::1/64']}}", "interface.addresses[1] ff02::1/64: "},
+	{"{'interface': {'addresses': ['10.5.0.2/24', 'ff02::1/64']}}",
+		"interface.addresses[1] ff02::1/64: "},
 	{"{'interface': {'mtu': 68, 'addrGenMode': 'none'}}", "interface.addrGenMode: "},
 	{"{'interface': {'addresses': ['10.5.0.2/24']}, 'routes': [{'destination': '10.7.0.0/16'},"
 	 " {'destination': 'default', 'gateway': '10.9.0.1'}]}",
@@ -500,7 +513,8 @@ START_TEST(link_inherits_what_it_has_on_the_host)
 	ck_assert_uint_eq(now.addresses.n, t.origin.addresses.n);
 	ck_assert_uint_eq(now.routes.n, t.origin.routes.n);
 	for (size_t i = 0; i < now.routes.n; i++)
-		ck_assert(rec_equal(&rec_origin_route, &now.routes.v[i], &t.origin.routes.v[i]));
+		ck_assert(
+			rec_equal(&rec_origin_route, &now.routes.v[i], &t.origin.routes.v[i]));
 	ck_assert_uint_eq(now.neighbors.n, t.origin.neighbors.n);
 	rec_fini(&rec_link_origin, &now);
 	OK(take());
@@ -511,7 +525,10 @@ END_TEST
 /* They have one priority, in the order in which they are asked for, and come after those that were there. */
 START_TEST(rules_of_others_are_left_alone)
 {
-	struct link_rule other = {.family = AF_INET, .priority = 32765, .source = ip_prefix_from("10.5.0.0/24"), .table = 100};
+	struct link_rule other = {.family = AF_INET,
+		.priority = 32765,
+		.source = ip_prefix_from("10.5.0.0/24"),
+		.table = 100};
 	cleanup_rule_list struct rule_list rules = {};
 
 	OK(nl_rule_add(&t.pod, &other, &t.err));
@@ -534,9 +551,17 @@ START_TEST(rule_is_listed_as_it_was_added)
 {
 	const struct link_rule added[] = {
 		{.family = AF_INET, .source = ip_prefix_from("0.0.0.0/0"), .mark = 5},
-		{.family = AF_INET, .source = ip_prefix_from("0.0.0.0/32"), .ip_proto = IPPROTO_TCP},
-		{.family = AF_INET, .mark = 5, .mask = 7, .incoming = "lo", .suppressed_group = 9},
-		{.family = AF_INET, .destination = ip_prefix_from("10.5.0.0/24"), .least_length = 1},
+		{.family = AF_INET,
+			.source = ip_prefix_from("0.0.0.0/32"),
+			.ip_proto = IPPROTO_TCP},
+		{.family = AF_INET,
+			.mark = 5,
+			.mask = 7,
+			.incoming = "lo",
+			.suppressed_group = 9},
+		{.family = AF_INET,
+			.destination = ip_prefix_from("10.5.0.0/24"),
+			.least_length = 1},
 		{.family = AF_INET6, .source = ip_prefix_from("fd00::1"), .finds_source = true},
 	};
 

@@ -53,10 +53,11 @@ static const struct single {
 } singles[] = {
 	ROW(NONE, ATTACHED, OTHER, D(FREE), SOCKET, END),
 
-	ROW(KEEP, ATTACHED, OTHER, D(UPDATE) | D(SYSCTL), NETNS, SOCKET),
-	ROW(KEEP, ATTACHED, OTHER, D(UPDATE) | D(SYSCTL), SOCKET, UPDATE),
+	ROW(KEEP, ATTACHED, OTHER, D(UPDATE), NETNS, SOCKET),
+	ROW(KEEP, ATTACHED, OTHER, D(UPDATE), SOCKET, UPDATE),
+	ROW(KEEP, ATTACHED, OTHER, D(APPLY) | D(UPDATE), NETNS, APPLY),
 	ROW(KEEP, ATTACHED, OTHER, D(VERIFY) | D(UPDATE), SOCKET, VERIFY),
-	ROW(KEEP, ATTACHING, OTHER, D(UPDATE) | D(GUARD), SOCKET, END),
+	ROW(KEEP, ATTACHING, OTHER, D(UPDATE) | D(APPLY), SOCKET, END),
 
 	ROW(PREPARED, PREPARING, HOST, D(ADDRESS) | D(OBSERVE) | D(SETUP), 0, ADDRESS),
 	ROW(PREPARED, PREPARING, HOST, D(OBSERVE) | D(SETUP) | D(VISIT), 0, OBSERVE),
@@ -85,7 +86,7 @@ static const struct single {
 	ROW(ATTACHED, ATTACHING, SANDBOX, D(ATTACH), SOCKET, ATTACH),
 	ROW(ATTACHED, ATTACHED, SANDBOX, D(ATTACH), SOCKET, ATTACH),
 	ROW(ATTACHED, ATTACHING, SANDBOX, D(RECOVER) | D(ATTACH), SOCKET, RECOVER),
-	ROW(ATTACHED, ATTACHING, SANDBOX, D(SYSCTL) | D(UP) | D(FILES), SOCKET, SYSCTL),
+	ROW(ATTACHED, ATTACHING, SANDBOX, D(APPLY) | D(UP) | D(FILES), SOCKET, APPLY),
 	ROW(ATTACHED, ATTACHING, SANDBOX, D(UP) | D(FILES), SOCKET, UP),
 	ROW(ATTACHED, ATTACHING, SANDBOX, D(PROBE) | D(FILES), SOCKET, PROBE),
 	ROW(ATTACHED, ATTACHING, SANDBOX, D(PAUSE) | D(PROBE), SOCKET, PAUSE),
@@ -96,7 +97,7 @@ static const struct single {
 
 	ROW(HOST, ATTACHED, OTHER, 0, 0, RECLAIM),
 	ROW(HOST, ATTACHED, OTHER, 0, NETNS, SOCKET),
-	ROW(HOST, ATTACHING, SANDBOX, D(SYSCTL), SOCKET | FAILED, DETACH),
+	ROW(HOST, ATTACHING, SANDBOX, D(APPLY), SOCKET | FAILED, DETACH),
 	ROW(HOST, PREPARED, HOST, 0, 0, END),
 
 	ROW(FREE, ATTACHED, OTHER, D(FREE), SOCKET, DETACH),
@@ -139,10 +140,10 @@ static const struct single {
 	ROW(KEEP, ATTACHED, OTHER, D(RENEW) | D(FILES), NETNS, PACKET_SOCKET),
 	ROW(KEEP, ATTACHED, OTHER, D(RENEW) | D(FILES), PACKETS, RENEW),
 	ROW(KEEP, ATTACHING, OTHER, D(RENEW), PACKETS | MEMBER, RENEW),
-	ROW(KEEP, ATTACHED, OTHER, D(INSPECT), NETNS, SOCKET),
-	ROW(KEEP, ATTACHED, OTHER, D(INSPECT), SOCKET, INSPECT),
+	ROW(KEEP, ATTACHED, OTHER, D(PROBE), NETNS, SOCKET),
+	ROW(KEEP, ATTACHED, OTHER, D(PROBE), SOCKET, PROBE),
 	ROW(ATTACHED, PREPARED, HOST, D(ASK) | D(CHECK) | D(ATTACH), NETNS, ASK),
-	ROW(ATTACHED, ATTACHING, SANDBOX, D(LEASE) | D(ANSWERS), SOCKET, PACKET_SOCKET),
+	ROW(ATTACHED, ATTACHING, SANDBOX, D(LEASE) | D(APPLY), SOCKET, APPLY),
 	ROW(KEEP, ATTACHED, OTHER, D(FILES), 0, FILES),
 	ROW(KEEP, ATTACHED, OTHER, 0, 0, END),
 };
@@ -247,27 +248,20 @@ static const struct link_case {
 } link_cases[] = {
 	{LINK_UNSEEN, D(ATTACH), {}},
 	{LINK_UNSEEN, D(CHECK) | D(ATTACH) | D(RDMA), {.enters = true, .has_rdma = true}},
-	/* the filter is in force before the link is there; a guard needs the link */
-	{LINK_UNSEEN, D(FILTER) | D(ATTACH), {.lacks_filter = true, .lacks_guard = true}},
-	{LINK_UNSEEN, D(ATTACH), {.has_sysctls = true, .lacks_settings = true}},
+	{LINK_UNSEEN, D(APPLY) | D(ATTACH), {.has_filter_first = true}},
+	{LINK_UNSEEN, D(ATTACH), {.lacks_tables = true, .lacks_settings = true}},
 
-	/* a new link has lost its sysctls and its qdisc, whatever its row says */
-	{LINK_DOWN, D(UP), {}},
-	{LINK_DOWN, D(SYSCTL) | D(UP), {.has_sysctls = true}},
-	{LINK_DOWN, D(SYSCTL) | D(UP), {.lacks_sysctls = true}},
-	{LINK_DOWN, D(GUARD) | D(UP), {.has_bandwidth = true}},
-	{LINK_DOWN, D(FILTER) | D(GUARD) | D(UP), {.lacks_filter = true, .lacks_guard = true}},
+	/* a new link has lost its sysctls and its guard, whatever its row says */
+	{LINK_DOWN, D(APPLY) | D(UP), {}},
 
-	{LINK_UP, 0, {.has_sysctls = true, .has_bandwidth = true}},
-	{LINK_UP, D(GUARD), {.lacks_guard = true}},
+	{LINK_UP, 0, {}},
+	{LINK_UP, D(APPLY), {.lacks_tables = true}},
 
 	/* a running pod gets what has changed, and nothing else */
-	{LINK_IN_USE, 0, {.has_sysctls = true, .has_bandwidth = true, .has_rdma = true}},
-	{LINK_IN_USE, D(UPDATE), {.has_sysctls = true, .lacks_settings = true}},
-	{LINK_IN_USE, D(SYSCTL), {.lacks_sysctls = true}},
-	{LINK_IN_USE, D(FILTER) | D(GUARD), {.lacks_filter = true, .lacks_guard = true}},
-	{LINK_IN_USE, D(FILTER), {.has_problem = true}},
-	{LINK_IN_USE, D(GUARD), {.has_problem = true, .lacks_guard = true}},
+	{LINK_IN_USE, 0, {.has_rdma = true}},
+	{LINK_IN_USE, D(UPDATE), {.lacks_settings = true}},
+	{LINK_IN_USE, D(APPLY), {.lacks_sysctls = true}},
+	{LINK_IN_USE, D(APPLY), {.lacks_tables = true}},
 };
 
 START_TEST(test_steps_of_link)

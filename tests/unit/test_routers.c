@@ -2,8 +2,11 @@
 /* When the silence of a router or gateway is a fault. */
 #include "statd/upkeep/routers.h"
 
+#include "statd/observer/judge.h"
 #include "tests/unit/records.h"
 #include "tests/unit/unit.h"
+
+#define ROUND_MS 4000
 
 #define HOP(address, is_router, answers)                                                       \
 	"{'address': '" address "', 'router': " #is_router ", 'answers': " #answers "}"
@@ -34,6 +37,7 @@
 static const struct story {
 	const char *name, *steps[14], *verdicts, *last_message;
 	bool is_unwatched;
+	uint64_t round_ms; /* 0: ROUND_MS */
 } stories[] = {
 	{.name = "never answered", .steps = {FOUR(SILENT), SILENT}, .verdicts = "....."},
 	{.name = "dies and returns",
@@ -88,6 +92,17 @@ static const struct story {
 	{.name = "remembered without a carrier",
 		.steps = {ANSWERS, NO_CARRIER, FOUR(SILENT)},
 		.verdicts = "..???L"},
+	{.name = "a pulled cable ends no report",
+		.steps = {ANSWERS, FOUR(SILENT), NO_CARRIER, UNASKED, SILENT, ANSWERS},
+		.verdicts = ".???LLLL."},
+	{.name = "many questions within the time of a failover",
+		.steps = {ANSWERS, FOUR(SILENT), FOUR(SILENT), SILENT, SILENT, SILENT},
+		.verdicts = ".??????????L",
+		.round_ms = 1000},
+	{.name = "few questions in a long time",
+		.steps = {ANSWERS, FOUR(SILENT)},
+		.verdicts = ".???L",
+		.round_ms = 60000},
 	{.name = "handed to a guest", .steps = {ANSWERS, FOUR(BRIDGED)}, .verdicts = "....."},
 	{.name = "taken by a program",
 		.steps = {ANSWERS, FOUR(INTERCEPTED)},
@@ -190,32 +205,32 @@ static bool is_blamed(const struct alloc_row *row, struct link_findings *found,
 	return false;
 }
 
-static char inspect(struct alloc_row *row, const char *findings, enum routers_care care,
-	struct silence *silence, struct known_routers *known, const struct scene *scene)
+static char inspect(struct alloc_row *row, const char *findings, const struct story *story,
+	struct link_history *history, struct known_routers *known, const struct scene *scene)
 {
-	struct link_findings found = {};
-	struct routers_verdict verdict;
+	static uint64_t now = 1;
+	struct observation seen = {.has_link = true, .has_answers = true};
+	struct link_checks checks;
+	struct consequences c;
 	char letter;
 
-	rec_of(&rec_link_findings, findings, &found);
+	now += story->round_ms ? story->round_ms : ROUND_MS;
+	rec_of(&rec_link_findings, findings, &seen.link);
 	set_gateway(row, scene);
-	routers_remember(row, &found);
-	routers_recall(row, &found, known);
-	verdict = routers_judge(row, &found, care, silence);
-	(void)problem_set(row, PROBLEM_ROUTER_LOST, NULL);
-	(void)problem_set(row, PROBLEM_ROUTER_SILENT, NULL);
-	(void)problem_set(row, verdict.kind, verdict.message);
-	(void)routers_make_known(row, &found, known);
-	if (!verdict.is_pending)
-		routers_end_change(row);
-	if (!verdict.is_pending && is_blamed(row, &found, scene, known))
+	routers_remember(row, &seen.link);
+	routers_recall(row, &seen.link, known);
+	checks = judge_link(row, &seen, !story->is_unwatched);
+	c = problems_follow(row, history, &checks, (struct judge_clock){now, now, 90000});
+	(void)routers_make_known(row, &seen.link, known);
+	if (!c.is_pending && is_blamed(row, &seen.link, scene, known))
 		letter = 'C';
-	else if (verdict.message)
-		letter = verdict.kind == PROBLEM_ROUTER_LOST ? 'L' : 'S';
+	else if (router_problem_of(row))
+		letter = problem_find(row, PROBLEM_ROUTER_LOST) ? 'L' : 'S';
 	else
-		letter = verdict.is_pending ? '?' : '.';
-	free(verdict.message);
-	rec_fini(&rec_link_findings, &found);
+		letter = c.is_pending ? '?' : '.';
+	consequences_fini(&c);
+	link_checks_fini(&checks);
+	rec_fini(&rec_link_findings, &seen.link);
 	return letter;
 }
 
@@ -224,18 +239,17 @@ START_TEST(test_story)
 	const struct story *story = &stories[_i];
 	char verdicts[ARRAY_SIZE(story->steps) + 1] = "";
 	struct alloc_row row = new_row();
-	struct silence silence = {};
+	struct link_history history = {};
 	struct known_routers known = {};
 	struct scene scene = {};
 
 	for (const char *const *step = story->steps; *step; step++) {
 		if (**step == '{') {
-			verdicts[strlen(verdicts)] = inspect(&row, *step,
-				story->is_unwatched ? ROUTERS_UNWATCHED : ROUTERS_WATCHED,
-				&silence, &known, &scene);
+			verdicts[strlen(verdicts)] =
+				inspect(&row, *step, story, &history, &known, &scene);
 			continue;
 		}
-		silence = (struct silence){};
+		history.silence = (struct silence){};
 		if (str_equal(*step, NEW_POD)) {
 			rec_fini(&rec_alloc_row, &row);
 			row = new_row();

@@ -330,7 +330,6 @@ void link_differences_find(const struct link_inspection *k, const struct link_in
 		k, link, k->request->allocation->config, .found = &to->differences};
 	struct err err;
 
-	to->is_compared = (struct rec_bool){true, true};
 	compare_link(&c, addresses);
 	LIST_FOR_EACH (const struct link_address, a, addresses)
 		LIST_FOR_EACH (const struct address_option, option,

@@ -4,9 +4,10 @@
 #include "common/manager/checks/link_ask.h"
 #include "common/manager/checks/link_differences.h"
 #include "common/manager/checks/link_next_hops.h"
-#include "common/manager/checks/link_probe.h"
 #include "common/manager/checks/link_ways.h"
 #include "common/manager/link/link_setup.h"
+#include "common/netdev/links/nl_route.h"
+#include "common/netdev/links/pod_marks.h"
 
 static struct rec_bool known(bool value)
 {
@@ -16,13 +17,14 @@ static struct rec_bool known(bool value)
 /* --- other hosts with the same address ---------------------------------------------------- */
 
 /* An ipvlan has the MAC address of its siblings, so their answers cannot be told from its own. The search is slow, so a macvlan
- * does it only for a diagnosis. */
+ * does it only on request. */
 static void find_rival_siblings(
 	const struct link_inspection *k, const struct link_info *link, struct link_findings *to)
 {
 	const struct device_config *config = k->request->allocation->config;
 
-	if (!link->far_lower || !(str_equal(link->kind, "ipvlan") || k->request->description))
+	if (!link->far_lower ||
+		!(str_equal(link->kind, "ipvlan") || k->request->reads_macvlans.v))
 		return;
 	LIST_FOR_EACH (
 		const struct address_option, option, &config_interface(config)->addresses)
@@ -105,9 +107,40 @@ static bool lacks_uplink(struct nl *host, const struct link_info *port)
 	       err.kind == ERR_NOT_FOUND;
 }
 
+/* Cilium changes the MTU of eth0's routes in running pods, but only in the main table. */
+static bool has_old_copy(struct nl *pod)
+{
+	cleanup_route_list struct route_list copies = {};
+	struct err ignored; /* the pod may have no such table */
+
+	for (int v6 = 0; v6 <= 1; v6++)
+		(void)nl_route_find(pod,
+			&(struct route_filter){v6 ? AF_INET6 : AF_INET, .table = CLUSTER_TABLE},
+			&copies, &ignored);
+	LIST_FOR_EACH (struct link_route, copy, &copies)
+		if (nl_route_follow_original(pod, copy))
+			return true;
+	return false;
+}
+
+static void find_lost_addresses(const struct link_inspection *k, const struct link_info *link,
+	const struct address_list *present, struct link_findings *to)
+{
+	const struct device_config *config = k->request->allocation->config;
+
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (!config_withholds(config, option->address) &&
+			!address_list_find(present, &option->address->prefix))
+			to->lacks_address = known(true);
+	if (to->lacks_address.v)
+		link_setup_list_lost(k->pod, k->request->allocation, link, k->request->if_name,
+			k->request->mac, &to->lost);
+}
+
 int link_inspect(const struct link_inspection *k, struct link_findings *ret, struct err *err)
 {
-	const struct device_inspect *r = k->request;
+	const struct device_read *r = k->request;
 	cleanup_address_list struct address_list addresses = {};
 	cleanup_link_info struct link_info link = {}, port = {};
 
@@ -130,6 +163,11 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	link_address_texts(&addresses, &ret->addresses);
 	ret->mtu = (struct rec_int){link.numbers[LINK_MTU], true};
 	ret->other_subnet = find_other_subnet(k->node, lan_of(&link, &port), &ret->addresses);
+	find_lost_addresses(k, &link, &addresses, ret);
+	if (config_has_routing(r->allocation->config) && has_old_copy(k->pod))
+		ret->has_old_copy = known(true);
+	if (link.master)
+		ret->is_port = known(true);
 	if (link_is_bridged(k->pod, &link))
 		ret->is_bridged = known(true);
 	if (port.port_block == PORT_BLOCKED_BY_STP)
@@ -137,12 +175,9 @@ int link_inspect(const struct link_inspection *k, struct link_findings *ret, str
 	if (!link.up || !ret->has_carrier.v || ret->is_bridged.v || ret->is_stp_blocked.v ||
 		ret->lacks_arp.v || !r->allocation->config)
 		return 0;
-	if (r->has_new_mac.v && *link.broadcast && link_announce(k->pod, &link, err) < 0)
-		return -1;
 	if (link_read_next_hops(k, &link, &addresses, ret, err) < 0)
 		return -1;
-	if (r->is_last.v && (r->has_silence.v || r->description || !ret->router) &&
-		lacks_uplink(k->host, &port))
+	if ((r->has_silence.v || r->description) && lacks_uplink(k->host, &port))
 		ret->lacks_uplink = known(true);
 	if (r->reads_children.v)
 		find_rival_siblings(k, &link, ret);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* device.inspect: reads a link in its pod. statd/probes/ asks the other hosts. */
+/* device.read: reads a link in its pod. statd/probes/ asks the other hosts. */
 
 #include "common/manager/checks/inspection.h"
 

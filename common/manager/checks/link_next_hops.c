@@ -136,8 +136,7 @@ int link_read_next_hops(const struct link_inspection *k, const struct link_info 
 		if (read_hop(k, link->ifindex, &hops.v[i].address, i < hops.n_routers,
 			    &to->next_hops, err) < 0)
 			return -1;
-	if (hops.n > 0 && (!k->request->is_last.v || k->request->has_silence.v) &&
-		is_intercepted(k, link, to))
+	if (hops.n > 0 && is_intercepted(k, link, to))
 		to->is_intercepted = (struct rec_bool){true, true};
 	if (hops.n_routers == 0)
 		return 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #pragma once
 
-/* The part of device.inspect that lists a link's routers and gateways, with what the pod's kernel knows of them. */
+/* The part of device.read that lists a link's routers and gateways, with what the pod's kernel knows of them. */
 
 #include "common/manager/checks/inspection.h"
 

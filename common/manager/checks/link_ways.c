@@ -293,12 +293,11 @@ static bool gets_mark(const struct link_inspection *k, const struct link_info *l
 
 	if (way->link) {
 		to->route_is_own = flag(way->role.v == ROLE_OWN);
-		to->next_hop_is_silent = flag(way->next_hop.v == HOP_SILENT);
 		*ret_source = way->role.v == ROLE_CLUSTER ? route.source : (struct ip_prefix){};
 		to->is_local_pod = flag(is_local_pod(k->host, &packet.destination, ret_source));
 	}
-	to->route_link = way->link;
-	to->route_gateway = way->gateway;
+	free(way->link);
+	free(way->gateway);
 	free(way->mac);
 	free(way->refusal);
 	free(way);
@@ -308,7 +307,7 @@ static bool gets_mark(const struct link_inspection *k, const struct link_info *l
 int link_ways_find(const struct link_inspection *k, const struct link_info *link,
 	const struct address_list *addresses, struct link_findings *to, struct err *err)
 {
-	const struct device_inspect *r = k->request;
+	const struct device_read *r = k->request;
 	const struct ip_prefix peer = ip_prefix_from(r->destination);
 	const struct ip_prefix called = called_address(r->allocation->config, addresses, &peer);
 	struct ip_prefix in_cluster = {};

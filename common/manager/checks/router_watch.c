@@ -13,12 +13,13 @@
 #include "common/manager/routing/link_rules.h"
 #include "common/netdev/links/nl_route.h"
 
+#define MAX_DROPPED_REPORTS 4096 /* more than a socket holds; a pod can go on causing them */
+
 struct router_watch {
 	struct router_watch *next;
 	struct router_watches *owner;
 	uv_poll_t poll;
 	int fd;
-	bool needs_update;
 	char *device, *share_id;
 };
 
@@ -79,7 +80,7 @@ static void on_route_report(uv_poll_t *poll, int status UNUSED, int events UNUSE
 {
 	struct router_watch *w = poll->data;
 
-	router_watch_close(w);
+	(void)uv_poll_stop(poll);
 	w->owner->changed(w->owner->ctx, w->device);
 }
 
@@ -162,10 +163,13 @@ bool router_watch_take_update(struct router_watches *watches, const struct devic
 {
 	struct router_watch *w = find_router_watch(watches, a);
 
-	if (!w || !w->needs_update)
+	if (!w || uv_is_active((uv_handle_t *)&w->poll))
 		return false;
-	w->needs_update = false;
-	return true;
+	for (int n = 0; n < MAX_DROPPED_REPORTS; n++)
+		if (recv(w->fd, NULL, 0, MSG_DONTWAIT | MSG_TRUNC) < 0 && errno != ENOBUFS)
+			break;
+	(void)uv_poll_start(&w->poll, UV_READABLE, on_route_report);
+	return may_have_changed(w->fd, a);
 }
 
 int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
@@ -177,14 +181,12 @@ int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 
 	if (subscribe_to_routes(own, err) < 0)
 		return -1;
-	w->needs_update = may_have_changed(own, a);
 	if ((rc = uv_poll_init(loop, &w->poll, own)) < 0)
 		return err_errno(err, -rc, "watching its routers");
 	w->poll.data = w;
 	w->fd = take_fd(&own);
 	w->device = xstrdup(a->device->name);
 	w->share_id = xstrdup_opt(a->share_id);
-	(void)uv_poll_start(&w->poll, UV_READABLE, on_route_report);
 	w->next = watches->all;
 	watches->all = take_ptr(w);
 	return 0;

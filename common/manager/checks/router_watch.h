@@ -6,8 +6,8 @@
  * answers depend on these (answer_plan.h), and the claim's status has advertised addresses. Each watch is a socket in the pod,
  * as in link_watch.h.
  *
- * A watch ends at its first report, and has statd verify the device (suspects.h). statd then starts a new watch. If the link may
- * have changed by then, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
+ * A watch pauses at its first report, and has statd verify the device (suspects.h). That drops the reports. If the link may have
+ * changed, it is updated. So no report is parsed, and suspects.h slows a pod that causes many.
  */
 
 #include <uv.h>
@@ -29,7 +29,7 @@ bool router_watch_is_missing(
 /* Takes the descriptor, of rtnetlink in the pod, also if it fails. */
 [[nodiscard]] int router_watch_start(struct router_watches *watches, uv_loop_t *loop,
 	const struct device_alloc *a, int fd, struct err *err);
-/* Returns true once after the start of a watch, if the link needs that update. */
+/* Continues a watch that is new or has paused. Returns whether the link needs an update. */
 bool router_watch_take_update(struct router_watches *watches, const struct device_alloc *a);
 /* a NULL: all watches. */
 void router_watch_stop(struct router_watches *watches, const struct device_alloc *a);

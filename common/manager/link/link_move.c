@@ -98,8 +98,8 @@ static int keep_if_sought(int rc, const struct sought *sought, struct link_info 
 	return -1;
 }
 
-[[nodiscard]] static int find_by_name(struct nl *nl, const char *name, const struct sought *sought,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_by_name(struct nl *nl, const char *name,
+	const struct sought *sought, struct link_info *ret, struct err *err)
 {
 	return keep_if_sought(nl_link_get(nl, name, ret, err), sought, ret);
 }
@@ -111,8 +111,7 @@ static int keep_if_sought(int rc, const struct sought *sought, struct link_info 
 
 	if (!number->set)
 		return -1;
-	return keep_if_sought(
-		nl_link_get_by_index(nl, (int)number->v, ret, err), sought, ret);
+	return keep_if_sought(nl_link_get_by_index(nl, (int)number->v, ret, err), sought, ret);
 }
 
 /* A link keeps its number in the pod if that is free there. Only one that has neither that nor its
@@ -146,8 +145,8 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 }
 
 /* By name first: a host with many pods has thousands of links. 1: there is none. */
-[[nodiscard]] static int find_on_host(struct nl *host, const char *mark, const struct link_origin *origin,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_on_host(struct nl *host, const char *mark,
+	const struct link_origin *origin, struct link_info *ret, struct err *err)
 {
 	const struct sought sought = {.mark = mark, .origin = origin};
 
@@ -162,8 +161,9 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 
 /* --- taking ------------------------------------------------------------------------------- */
 
-[[nodiscard]] static int move_to_host(const struct link_ends *ends, const struct link_info *link,
-	const char *name, const struct link_origin *origin, struct err *err)
+[[nodiscard]] static int move_to_host(const struct link_ends *ends,
+	const struct link_info *link, const char *name, const struct link_origin *origin,
+	struct err *err)
 {
 	const bool has_number = origin->ifindex.set && link_is_of_this_boot(origin);
 	const int want = has_number ? (int)origin->ifindex.v : 0;
@@ -178,7 +178,7 @@ int link_find_made(struct nl *pod, const char *mark, const struct link_origin *o
 
 static bool is_above(const void *ifindex, const struct link_info *link)
 {
-	return link->lower == (uint32_t) * (const int *)ifindex;
+	return link->lower == (uint32_t)*(const int *)ifindex;
 }
 
 /* The kernel moves a link with what is on top of it: a macvlan of this pod would receive what is sent to the next one
@@ -190,14 +190,16 @@ static bool is_above(const void *ifindex, const struct link_info *link)
 	if (nl_link_find_all(pod, is_above, &ifindex, &uppers, err) < 0)
 		return -1;
 	for (size_t i = 0; i < uppers.n; i++)
-		if (nl_link_del(pod, uppers.v[i].ifindex, err) < 0 && err->kind != ERR_NOT_FOUND)
-			return err_wrap(err, "deleting '%s', which is on top of it", uppers.v[i].name);
+		if (nl_link_del(pod, uppers.v[i].ifindex, err) < 0 &&
+			err->kind != ERR_NOT_FOUND)
+			return err_wrap(
+				err, "deleting '%s', which is on top of it", uppers.v[i].name);
 	return 0;
 }
 
 /* From the pod to the host, under this name for travelling. */
-[[nodiscard]] static int move_out(const struct link_ends *ends, struct link_info *link, const char *name,
-	const struct link_origin *origin, struct err *err)
+[[nodiscard]] static int move_out(const struct link_ends *ends, struct link_info *link,
+	const char *name, const struct link_origin *origin, struct err *err)
 {
 	static const struct strlist none = {};
 
@@ -224,8 +226,8 @@ static bool is_above(const void *ifindex, const struct link_info *link)
 
 /* The link that has just arrived, by the name that nothing else can have; udev may have given it
  * another one by now, and then it is looked for. */
-[[nodiscard]] static int find_arrived(struct nl *host, const struct sought *sought, const char *name,
-	struct link_info *ret, struct err *err)
+[[nodiscard]] static int find_arrived(struct nl *host, const struct sought *sought,
+	const char *name, struct link_info *ret, struct err *err)
 {
 	if (nl_link_get(host, name, ret, err) == 0)
 		return 0;
@@ -250,8 +252,9 @@ static bool is_above(const void *ifindex, const struct link_info *link)
 }
 
 /* From the pod to the host, where it has its mark again before anything else reads its alias. */
-[[nodiscard]] static int take_out(const struct link_ends *ends, struct link_info *link, const char *mark,
-	const struct link_origin *origin, struct link_info *ret, struct err *err)
+[[nodiscard]] static int take_out(const struct link_ends *ends, struct link_info *link,
+	const char *mark, const struct link_origin *origin, struct link_info *ret,
+	struct err *err)
 {
 	/* by what it is: its alias is the pod's still */
 	const struct sought arrived = {.mark = mark, .origin = origin, .in_pod = true};
@@ -334,15 +337,17 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 	g->ret->if_name = xstrdup(if_name);
 	if (link_is_bridged(g->ends->pod, link))
 		g->ret->is_bridged = (struct rec_bool){true, true};
-	if (link_setup_has_options(g->config) && (link->up || !attach_keeps_down(g->a) || attach_mode(g->a) == ATTACH_UPDATE))
-		link_setup_read(g->ends->pod, link, g->config, g->origin, &g->ret->mac, &g->ret->addresses);
+	if (link_setup_has_options(g->config) &&
+		(link->up || !attach_keeps_down(g->a) || g->a->stage.v == ATTACH_UPDATE))
+		link_setup_read(g->ends->pod, link, g->config, g->origin, &g->ret->mac,
+			&g->ret->addresses);
 	else if (*link->mac)
 		g->ret->mac = xstrdup(link->mac);
 }
 
 /* Only a device of a bus is reset. A link that the pod has taken away is not waited for. */
-[[nodiscard]] static int set_up_patiently(const struct giving *g, const struct link_setup *setup, const struct link_info *link,
-	struct err *err)
+[[nodiscard]] static int set_up_patiently(const struct giving *g,
+	const struct link_setup *setup, const struct link_info *link, struct err *err)
 {
 	struct patience patience = {};
 	int rc = link_setup(setup, link, attach_keeps_down(g->a), err);
@@ -369,12 +374,13 @@ static void answer(const struct giving *g, const struct link_info *link, const c
 		.a = g->a,
 		.of_node = g->ends->of_node,
 		.max_mtu = g->ends->max_mtu,
-		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets, g->a->guess_pods.v, &g->a->service_addresses, g->a->has_nodes.v,
+		.cluster = {g->ends->node, g->ends->host, &g->a->cluster_subnets,
+			g->a->guess_pods.v, &g->a->service_addresses, g->a->has_nodes.v,
 			g->a->node_addresses},
 		.answers = &g->ret->answers,
-		.lost = &g->ret->lost};
+		.has_restored = &g->ret->has_restored};
 
-	if (link_setup_is_complete(link) || (!link->up && attach_mode(g->a) == ATTACH_UPDATE)) {
+	if (link_setup_is_complete(link) || (!link->up && g->a->stage.v == ATTACH_UPDATE)) {
 		const bool is_text = utf8_valid(link->name, strlen(link->name));
 		struct err failure;
 
@@ -428,15 +434,18 @@ static struct link_info moved(const struct link_info *link, const char *name)
 
 /* Whether the link was moved and kept its number: then it need not be looked for. Kernels before 5.13 do not know that it
  * is asked for; one that reports the size for GRO is from 5.19 on. */
-static bool move_with_number(const struct giving *g, const struct link_info *link, const char *name, struct err *err)
+static bool move_with_number(
+	const struct giving *g, const struct link_info *link, const char *name, struct err *err)
 {
 	return link->known >> LINK_GRO_MAX_SIZE & 1 &&
-	       nl_link_move(g->ends->host, link->ifindex, g->ends->pod_netns_fd, name, link->ifindex, err) == 0;
+	       nl_link_move(g->ends->host, link->ifindex, g->ends->pod_netns_fd, name,
+		       link->ifindex, err) == 0;
 }
 
 /* For a link that is set up before it is up, or whose name is one of its own alternative names, which it can lose only
  * where it has arrived. */
-[[nodiscard]] static int move_in_by_steps(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int move_in_by_steps(
+	const struct giving *g, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info found = {};
 	char name[IFNAMSIZ];
@@ -452,13 +461,15 @@ static bool move_with_number(const struct giving *g, const struct link_info *lin
 		return finish(g, &inside, err) < 0 ? -1 : 0;
 	}
 	if ((err->kind != ERR_NONE && err->sys != EBUSY) ||
-		nl_link_move(g->ends->host, link->ifindex, g->ends->pod_netns_fd, name, 0, err) < 0 ||
+		nl_link_move(g->ends->host, link->ifindex, g->ends->pod_netns_fd, name, 0,
+			err) < 0 ||
 		link_find(g->ends->pod, g->mark, g->origin, name, &found, err) < 0)
 		return -1;
 	return finish(g, &found, err) < 0 ? -1 : 0;
 }
 
-[[nodiscard]] static int move_in(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int move_in(
+	const struct giving *g, const struct link_info *link, struct err *err)
 {
 	cleanup_link_info struct link_info inside = {};
 	struct err none;
@@ -475,7 +486,8 @@ static bool move_with_number(const struct giving *g, const struct link_info *lin
 		answer(g, link, g->a->if_name);
 	/* it has moved, and its driver cannot bring it up yet */
 	else if (g->origin->parent && errno_is_transient(err->sys) &&
-		 link_find(g->ends->pod, g->mark, g->origin, g->a->if_name, &inside, &none) == 0)
+		 link_find(g->ends->pod, g->mark, g->origin, g->a->if_name, &inside, &none) ==
+			 0)
 		rc = MIN(finish(g, &inside, err), 0);
 	return rc;
 }
@@ -488,13 +500,15 @@ static void name_taken_altname(struct nl *pod, const struct link_info *link, str
 		struct err none;
 
 		if (nl_link_get(pod, link->altnames.v[i], &other, &none) == 0) {
-			(void)err_wrap(err, "its alternative name '%s' is taken in the pod", link->altnames.v[i]);
+			(void)err_wrap(err, "its alternative name '%s' is taken in the pod",
+				link->altnames.v[i]);
 			return;
 		}
 	}
 }
 
-[[nodiscard]] static int give_from_host(const struct giving *g, const struct link_info *link, struct err *err)
+[[nodiscard]] static int give_from_host(
+	const struct giving *g, const struct link_info *link, struct err *err)
 {
 	struct link_origin before = {};
 	int rc = -1;
@@ -505,7 +519,8 @@ static void name_taken_altname(struct nl *pod, const struct link_info *link, str
 		rc = move_in(g, link, err);
 		if (rc < 0)
 			undo_from_host(g, &before);
-		if (rc < 0 && err->sys == EEXIST && !link_name_is_taken(g->ends->pod, g->a->if_name, err))
+		if (rc < 0 && err->sys == EEXIST &&
+			!link_name_is_taken(g->ends->pod, g->a->if_name, err))
 			name_taken_altname(g->ends->pod, link, err);
 	}
 	rec_fini(&rec_link_origin, &before);
@@ -528,8 +543,9 @@ static void name_taken_altname(struct nl *pod, const struct link_info *link, str
 	return err->kind == ERR_NOT_FOUND ? find(ends->host, &on_host, ret, err) : -1;
 }
 
-static struct giving begin_giving(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
-	const struct device_attach *a, struct device_attach_result *ret)
+static struct giving begin_giving(const struct link_ends *ends, const char *mark,
+	const struct link_origin *origin, const struct device_attach *a,
+	struct device_attach_result *ret)
 {
 	*ret = (struct device_attach_result){.was_there = {.set = true}};
 	return (struct giving){.ends = ends,
@@ -540,8 +556,9 @@ static struct giving begin_giving(const struct link_ends *ends, const char *mark
 		.ret = ret};
 }
 
-int link_complete(const struct link_ends *ends, const char *mark, const struct link_origin *origin,
-	const struct device_attach *a, struct link_info *link, struct device_attach_result *ret, struct err *err)
+int link_complete(const struct link_ends *ends, const char *mark,
+	const struct link_origin *origin, const struct device_attach *a, struct link_info *link,
+	struct device_attach_result *ret, struct err *err)
 {
 	const struct giving g = begin_giving(ends, mark, origin, a, ret);
 	const int rc = finish(&g, link, err);
@@ -562,7 +579,7 @@ int link_give(const struct link_ends *ends, const char *mark, const struct link_
 		/* in a pod that runs already it stays, however the pod has changed it */
 		if (rc < 0 && !a->may_be_there.v)
 			undo(&g, origin);
-	} else if (rc == 0 && attach_mode(a) != ATTACH_ENTER) {
+	} else if (rc == 0 && !attach_enters(a)) {
 		rc = err_set(err, ERR_NOT_FOUND, "its link is on the host again");
 	} else if (rc == 0) {
 		rc = give_from_host(&g, &link, err);

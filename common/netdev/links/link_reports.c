@@ -21,7 +21,7 @@
 #include "common/netdev/links/nl_route.h"
 #include "common/netdev/netlink/reports.h"
 
-#define MAX_RANGES   200   /* of indexes in the filter, which older kernels limit to 20 KiB */
+#define MAX_RANGES 200 /* of indexes in the filter, which older kernels limit to 20 KiB */
 
 #define WHAT "reports of links"
 
@@ -29,15 +29,17 @@
 
 int link_reports_open(bool with_routes, struct err *err)
 {
-	const uint32_t of_routes = GROUP(RTNLGRP_IPV4_ROUTE) | GROUP(RTNLGRP_IPV6_ROUTE) | GROUP(RTNLGRP_IPV4_IFADDR) |
-				   GROUP(RTNLGRP_IPV6_IFADDR) | GROUP(RTNLGRP_IPV4_RULE) | GROUP(RTNLGRP_IPV6_RULE) |
+	const uint32_t of_routes = GROUP(RTNLGRP_IPV4_ROUTE) | GROUP(RTNLGRP_IPV6_ROUTE) |
+				   GROUP(RTNLGRP_IPV4_IFADDR) | GROUP(RTNLGRP_IPV6_IFADDR) |
+				   GROUP(RTNLGRP_IPV4_RULE) | GROUP(RTNLGRP_IPV6_RULE) |
 				   GROUP(RTNLGRP_NEXTHOP);
 	cleanup_close int fd = reports_open(NETLINK_ROUTE, WHAT, err);
 
 	if (fd < 0)
 		return -1;
 	link_reports_watch(fd, NULL, 0);
-	if (reports_join(fd, GROUP(RTNLGRP_LINK) | (with_routes ? of_routes : 0), WHAT, err) < 0)
+	if (reports_join(fd, GROUP(RTNLGRP_LINK) | (with_routes ? of_routes : 0), WHAT, err) <
+		0)
 		return -1;
 	return take_fd(&fd);
 }
@@ -68,13 +70,15 @@ static void put_types(struct filter *f)
 	put(f, equals, htons(RTM_NEWADDR), 6, 0);
 	put(f, equals, htons(RTM_NEWROUTE), 1, 0);
 	put(f, equals, htons(RTM_DELROUTE), 0, 2);
-	put(f, BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_dst_len), 0, 0);
+	put(f, BPF_LD | BPF_B | BPF_ABS, NLMSG_HDRLEN + offsetof(struct rtmsg, rtm_dst_len), 0,
+		0);
 	put(f, BPF_JMP | BPF_JGT | BPF_K, DEFAULT_ROUTE_MAX_LEN, 1, 0);
 	put(f, BPF_RET | BPF_K, PASS, 0, 0);
 	put(f, BPF_RET | BPF_K, DROP, 0, 0);
 }
 
-static_assert(offsetof(struct ifinfomsg, ifi_index) == offsetof(struct ifaddrmsg, ifa_index), "one place for both");
+static_assert(offsetof(struct ifinfomsg, ifi_index) == offsetof(struct ifaddrmsg, ifa_index),
+	"one place for both");
 
 /* Loads the link's index as a number, byte by byte from the most significant one. */
 static void put_index(struct filter *f)
@@ -96,7 +100,8 @@ static void put_index(struct filter *f)
 static void put_ranges(struct filter *f, const int *sorted, size_t n)
 {
 	for (size_t first = 0, last = 0, ranges = 1; first < n; first = ++last, ranges++) {
-		while (last + 1 < n && (ranges == MAX_RANGES || sorted[last + 1] - sorted[last] <= 1))
+		while (last + 1 < n &&
+			(ranges == MAX_RANGES || sorted[last + 1] - sorted[last] <= 1))
 			last++;
 		put(f, BPF_JMP | BPF_JGE | BPF_K, (uint32_t)sorted[first], 0, 2);
 		put(f, BPF_JMP | BPF_JGT | BPF_K, (uint32_t)sorted[last], 1, 0);
@@ -145,12 +150,14 @@ void link_reports_watch(int fd, const int *ifindexes, size_t n)
 
 void link_reports_watch_routes(int fd, bool is_on)
 {
-	static const int groups[] = {RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_IFADDR};
+	static const int groups[] = {
+		RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_IFADDR};
 	const int option = is_on ? NETLINK_ADD_MEMBERSHIP : NETLINK_DROP_MEMBERSHIP;
 
 	for (size_t i = 0; i < ARRAY_SIZE(groups); i++)
 		if (setsockopt(fd, SOL_NETLINK, option, &groups[i], sizeof(groups[i])) < 0)
-			LOG(WARN, FIELDS(F("err", strerror(errno))), "cannot choose the reports of default routes");
+			LOG(WARN, FIELDS(F("err", strerror(errno))),
+				"cannot choose the reports of default routes");
 }
 
 static bool is_of_vlan(const struct nlattr *info)
@@ -177,8 +184,10 @@ static bool read_routing(const struct nlmsghdr *header, struct link_report *ret)
 	case RTM_NEWADDR:
 	case RTM_DELADDR:
 		ret->lost_address = header->nlmsg_type == RTM_DELADDR;
-		ret->ifindex = nlmsg_valid_hdr(header, sizeof(*address)) ? (int)address->ifa_index : 0;
-		ret->has_new_address = ret->ifindex && !ret->lost_address && address->ifa_scope < RT_SCOPE_LINK;
+		ret->ifindex =
+			nlmsg_valid_hdr(header, sizeof(*address)) ? (int)address->ifa_index : 0;
+		ret->has_new_address = ret->ifindex && !ret->lost_address &&
+				       address->ifa_scope < RT_SCOPE_LINK;
 		return ret->ifindex != 0;
 	default: return false;
 	}
@@ -202,6 +211,8 @@ bool link_report_read(const void *message, size_t len, struct link_report *ret)
 	if (attrs[IFLA_IFNAME])
 		(void)nla_strlcpy(ret->name, attrs[IFLA_IFNAME], sizeof(ret->name));
 	ret->has_master = attrs[IFLA_MASTER];
+	ret->has_new_path =
+		attrs[IFLA_EVENT] && nla_get_u32(attrs[IFLA_EVENT]) == IFLA_EVENT_IGMP_RESEND;
 	ret->is_vlan = is_of_vlan(attrs[IFLA_LINKINFO]);
 	nl_format_mac(ret->mac, attrs[IFLA_ADDRESS]);
 	ret->ifindex = body->ifi_index;
@@ -233,7 +244,8 @@ static void read_message(void *ctx, void *message, size_t len)
 	strlist_fini(&report.altnames);
 }
 
-bool link_reports_drain(int fd, void (*each)(void *ctx, const struct link_report *report), void *ctx)
+bool link_reports_drain(
+	int fd, void (*each)(void *ctx, const struct link_report *report), void *ctx)
 {
 	struct draining d = {.each = each, .ctx = ctx};
 

@@ -15,13 +15,14 @@
 struct link_report {
 	int ifindex;
 	bool is_of_routes; /* default routes may have changed: of this link, or with ifindex 0 of any; the rest is unset */
-	bool lost_address; /* only with is_of_routes */
+	bool lost_address;    /* only with is_of_routes */
 	bool has_new_address; /* likewise; a link-local one does not count */
-	bool is_gone; /* it was deleted or has left the namespace */
+	bool is_gone;         /* it was deleted or has left the namespace */
 	bool has_master, is_vlan;
+	bool has_new_path; /* a bond or team below it has changed its active member, and asks for its groups to be reported again */
 	char name[IFNAMSIZ], mac[LINK_MAC_SIZE];
 	unsigned flags; /* IFF_* */
-	int64_t mtu; /* -1: unknown */
+	int64_t mtu;    /* -1: unknown */
 	struct strlist altnames;
 };
 

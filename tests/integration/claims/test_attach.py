@@ -226,7 +226,7 @@ def test_sysctls(at, netns):
     assert netns.sysctl("ipv4/conf/net1/arp_filter") == "1"
     assert netns.sysctl("ipv4/conf/net1/rp_filter") == "2"
     assert netns.sysctl("ipv6/conf/net1/accept_ra") == "0"
-    assert [call.get("keepDown", False) for call in at.dummy.asked("device.attach")] == [True, False], "then it is up"
+    assert [call["stage"] for call in at.dummy.asked("device.attach")] == ["down", "up"], "then it is up"
 
 
 def test_settle(at, netns):
@@ -294,7 +294,7 @@ def test_link_that_an_attach_left_down_is_brought_up(at, netns):
     netns.ip("link", "add", "net1", "type", "veth", "peer", "name", "other")
     at.dummy.attached = {"wasThere": True}
     assert at.attach(netns) == 1
-    assert [call.get("keepDown", False) for call in at.dummy.asked("device.attach")] == [True, True, False]
+    assert [call["stage"] for call in at.dummy.asked("device.attach")] == ["down", "down", "up"]
 
 
 def test_link_that_cannot_be_brought_up_is_taken_back(at, netns):
@@ -304,7 +304,7 @@ def test_link_that_cannot_be_brought_up_is_taken_back(at, netns):
     attach = at.dummy.peer.methods["device.attach"]
 
     def answer(peer, params, fds):
-        if params["ifName"] == "net2" and not params.get("keepDown"):
+        if params["ifName"] == "net2" and params.get("stage") != "down":
             raise mprpc.Error("internal", "the port is dead")
         return attach(peer, params, fds)
     at.dummy.peer.methods["device.attach"] = answer

@@ -398,11 +398,11 @@ def test_taken_name_in_the_pod_leaves_the_link_on_the_host(statd, manager, host,
 def test_link_is_kept_down_until_the_next_call(statd, manager, host, pod):
     statd.call("device.setup", alloc())
     for _ in range(2):
-        assert not statd.attach(pod, keepDown=True)["wasThere"]
+        assert not statd.attach(pod, stage="down")["wasThere"]
         assert "UP" not in pod.links()["net1"]["flags"]
     assert not statd.attach(pod)["wasThere"]
     assert "UP" in pod.links()["net1"]["flags"]
-    assert statd.attach(pod, keepDown=True)["wasThere"]
+    assert statd.attach(pod, stage="down")["wasThere"]
     assert "UP" in pod.links()["net1"]["flags"]
 
 
@@ -472,7 +472,7 @@ def test_option_of_the_link(statd, manager, host, pod, option, keep_down):
     before = {what: pod.ip(f"-j {what} show") for what in ("link", "rule", "-6 rule")}
     claimed = Claimed(statd, pod, config)
     if keep_down:  # its sysctls are set between two calls
-        assert not claimed.call("device.attach", keepDown=True)["wasThere"]
+        assert not claimed.call("device.attach", stage="down")["wasThere"]
     answer = claimed.call("device.attach")
     pod_links.check(pod.ip, expected)
     assert answer["hardwareAddress"] == pod.links()["net1"]["address"]

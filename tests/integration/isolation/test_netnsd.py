@@ -30,8 +30,11 @@ class NetnsdCaller(FakeStatd):
 
     def sysctl(self, fd, if_name, *settings):
         settings = [{"family": family, "leaf": leaf, "value": value} for family, leaf, value in settings]
-        return self.manager.wait_peer().call(
-            "netns.sysctl", {"ifName": if_name, "settings": settings}, [fd])
+        result = self.manager.wait_peer().call(
+            "netns.apply", {"sysctls": {"ifName": if_name, "settings": settings}}, [fd])
+        if "sysctls" in result:
+            raise mprpc.Error(**result["sysctls"])
+        return result
 
 
 @pytest.fixture
@@ -283,22 +286,20 @@ def write_a_sysctl(statd, pod):
     statd.sysctl(pod.fd, "lo", ("ipv4", "forwarding", "1"))
 
 
+FILTER = {"kind": "filter", "link": "net1"}
 JOBS_OF_CHILDREN = {
-    "netns.sysctl": {"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "forwarding", "value": "1"}]},
-    "netns.filter": {"name": "net1", "links": ["net1"]},
-    "netns.guard": {"ifName": "net1"},
-    "netns.answers": {},
-    "netns.verify": {"filter": "net1"},
-    "netns.drops": {"filter": "net1"},
-    "netns.inspect": {"kept": {"filter": "net1"}},
-    "netns.look": {"ifName": "net1"},
-    "netns.ask": {"ifName": "net1", "packets": [{"kind": "probe", "address": "10.0.0.1"}]},
-    "netns.count": {},
+    "sysctls": ("netns.apply", {"sysctls": {"ifName": "net1", "settings": [{"family": "ipv4", "leaf": "forwarding", "value": "1"}]}}),
+    "tables": ("netns.apply", {"tables": [FILTER | {"filter": {"links": ["net1"]}}, {"kind": "fence", "fence": {}}]}),
+    "missing tables": ("netns.read", {"tables": [FILTER]}),
+    "drops": ("netns.read", {"tables": [FILTER], "drops": True}),
+    "diagnosis": ("netns.read", {"tables": [FILTER], "diagnosis": {}}),
+    "links": ("netns.read", {"links": True}),
+    "probe": ("netns.ask", {"ifName": "net1", "packets": [{"kind": "probe", "address": "10.0.0.1"}]}),
 }
 
 
-@pytest.mark.parametrize("method", JOBS_OF_CHILDREN)
-def test_child_reads_nothing_with_sys_admin(statd, procs, rundir, pod, method):
+@pytest.mark.parametrize("job", JOBS_OF_CHILDREN)
+def test_child_reads_nothing_with_sys_admin(statd, procs, rundir, pod, job):
     """Nor beside the descriptors of its parent, such as the connection to statd."""
     reads = ("read", "recvmsg", "recvfrom")
     process = procs.start(shutil.which("strace"), "-D", "-ff", "-qq", "-o", rundir / "strace",
@@ -306,8 +307,9 @@ def test_child_reads_nothing_with_sys_admin(statd, procs, rundir, pod, method):
                           procs.build / "netnsd", "--runtime-dir", rundir, name="netnsd",
                           env={"ASAN_OPTIONS": "detect_leaks=0"})
     statd.next_hello()
-    with contextlib.suppress(mprpc.Error):  # a table is missing, or the link is down
-        statd.manager.wait_peer().call(method, JOBS_OF_CHILDREN[method], [pod.fd])
+    with contextlib.suppress(mprpc.Error):  # the link is missing
+        for fd in statd.manager.wait_peer().call_fds(*JOBS_OF_CHILDREN[job], [pod.fd])[1]:
+            os.close(fd)
 
     def traces():
         texts = (path.read_text() for path in rundir.glob("strace.*") if path.suffix != f".{process.pid}")

@@ -181,17 +181,10 @@ def rdma(adapter_node):
     return Rdma(node.simulation)
 
 
-def play_draplugind(node):
-    """An attach waits until the files are written."""
-    handlers = {"claim.changed": lambda *_: {}}
-    node.front = mprpc.connect(node.runtime_dir / "front.sock", handlers)
-    node.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
-
-
 def start_rdma(node, pool=None):
     node.start(pool)
     short_waits(node)
-    play_draplugind(node)
+    node.play_draplugind()
 
 
 def uverbs(rdma):
@@ -246,7 +239,7 @@ def test_child_waits_while_another_pod_has_the_rdma_file_of_its_parent(adapter_n
         networks.append({"name": name, "parent": parent.name, "count": 2, "parameters": RDMA})
     node.configure(config_of(networks))
     node.start_daemons("netnsd", "dmgr-macvlan", statd=("--prepare-wait", "0"))
-    play_draplugind(node)
+    node.play_draplugind()
     with Use(node, "red-0", None) as use, Use(node, "red-1", None):
         with node.simulation.lock:
             rdma.devices[parents[0].address].uverbs = None  # its number is free

@@ -103,7 +103,14 @@ def sign(room):
     return (room / "README.md").read_text()
 
 
-@pytest.mark.parametrize("room", [*ROOMS, ROOT / "common"], ids=lambda room: room.name)
+def test_sign_of_statd_names_every_directory():
+    """In two screens, so its files say their own purpose."""
+    room = ROOT / "statd"
+    assert [path.name for path in room.iterdir() if path.is_dir() and f"`{path.name}/`" not in sign(room)] == []
+    assert len(sign(room).splitlines()) <= 80
+
+
+@pytest.mark.parametrize("room", [room for room in (*ROOMS, ROOT / "common") if room.name != "statd"], ids=lambda room: room.name)
 def test_sign_names_every_file(room):
     text = sign(room)
     files = {path for path in room.rglob("*.c") if path.name != "main.c"}
@@ -191,6 +198,8 @@ def test_map_has_every_directory_and_feature():
             top, line = line[:16].strip(), " " * 16 + line[16:]
         above = [*above[:line.startswith(" " * 18)], line.split()[0]]
         drawn.add(ROOT.joinpath(top, *above))
+    of_statd = re.findall(r"^\| `(\w+)/` \|", (ROOT / "statd/README.md").read_text(), re.MULTILINE)
+    drawn |= {ROOT / "statd" / name for name in of_statd}
     assert drawn == {path.parent for room in (*ROOMS, ROOT / "common") for path in room.glob("*/**/*.c")} | {ROOT / "common/netdev"}
     rows = dict(re.findall(r"^\| `([a-z-]+)` \|.*\| (.*) \|$", text, re.MULTILINE))
     assert list(rows) == list(features.table())

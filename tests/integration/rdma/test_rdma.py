@@ -55,13 +55,6 @@ def simulate_for_all(node):
     node.via_of = lambda name: node.host.inside(*node.simulation.via)
 
 
-def as_draplugind(node):
-    """An attach with `rdma` waits until the files of the containers are written."""
-    handlers = {"claim.changed": lambda *_: {}}
-    node.front = mprpc.connect(node.runtime_dir / "front.sock", handlers)
-    node.front.call("front.hello", {"role": "draplugind", "version": mprpc.VERSION})
-
-
 def picture(node, function):
     """All but its GUIDs."""
     return function.driver, function.port.copy(node_guid=0, port_guid=0), node.link(function)
@@ -318,7 +311,7 @@ def test_note_on_the_guid_stays_when_an_attach_returns_the_device(node):
     (function,) = node.rdma.add("mlx5", "port0", 1).functions
     node.world.node.ip(f"link set {function.name} up")
     start_network(node, function.name)
-    as_draplugind(node)
+    node.play_draplugind()
     with Use(node, "roce-0", None) as use:
         node.restart("dmgr-macvlan")
         use.detach()
@@ -444,7 +437,7 @@ def test_diagnose_looks_for_the_gid(node, is_child):
         simulate_for_all(node)
         owner, _ = start(node)
         use = node.use(owner, RDMA | parameters)
-    as_draplugind(node)
+    node.play_draplugind()
 
     def result_with(gid):
         port = f"infiniband/{node.rdma.devices[owner.address].name}/ports/1"
@@ -467,7 +460,7 @@ def test_diagnose_misses_no_gid_of_a_device_that_it_cannot_see(node):
     function, _ = start(node)
     devices = node.rdma.devices
     devices[function.address].protocol = "iw"
-    as_draplugind(node)
+    node.play_draplugind()
     with node.use(function, RDMA | {"interface": {"addresses": ["192.0.2.42/24"]}}):
         hidden = devices.pop(function.address)
         done = node.run_statctl("diagnose", node.rows()[0]["DeviceName"])

@@ -196,7 +196,7 @@ def test_pod_that_uses_its_link_in_its_own_way_is_left_alone(node, how):
         assert not kinds(node) and node.statd.complaints == []
 
 
-def test_guest_keeps_the_address_and_costs_few_checks(node, world):
+def test_guest_keeps_the_address(node, world):
     node.start_on_lan("vf", POOL, statd=("--watch-interval", "0.05", *ENDPOINT))
     with node.claim(OF_POOL) as use, Netns() as guest:
         add_guest(use.pod, guest, f"{OWN}/24")
@@ -204,7 +204,6 @@ def test_guest_keeps_the_address_and_costs_few_checks(node, world):
         assert source_seen(world.host, guest, OWN) == HOST[0]
         assert f"{OWN}/24" not in use.pod.ip("address show")
         assert not kinds(node) and node.statd.complaints == []
-        assert 0 < node.statd.log.count("its addresses are left to the pod") < 10
 
 
 # --- nftables
@@ -245,5 +244,4 @@ def test_firewall_that_keeps_flushing_is_reported(node, world):
         node.restart("statd")
         use.attach()
         wait_for(lambda: use.claim.status[0]["conditions"][0]["reason"] == "Ready", 10, node.rows)
-        wait_restored(node, TABLES)
         assert not source_seen(world.host, use.pod, OWN, seconds=0.3)

@@ -271,16 +271,13 @@ def test_pod_that_cannot_start_with_the_routes_of_a_former_subnet(node, ranges):
 
 
 @pytest.mark.parametrize("far", ["198.51.100.0/26", "198.51.100.64/26"], ids=["same", "other"])
-def test_routes_stay_if_a_wider_subnet_has_its_gateway_beyond_the_pods(node, far):
+def test_routes_follow_a_wider_subnet_whose_gateway_is_beyond_the_pods(node, far):
     start(node, gateway=ROUTER[0], routes=[{"destination": "198.51.100.0/26"}])
     with Use(node, "lan-0", None) as use:
-        before = use.pod.ip("route show dev net1")
         wider = {"subnet": "192.0.2.0/23", "routes": [{"destination": far}]}
         change(use, **wider, gateway="192.0.3.1")
-        wait_for(lambda: problems(node) or use.pod.ip("route show dev net1") != before)
-        assert use.pod.ip("route show dev net1") == before
-        assert kinds(node) == ["outdated"] and "192.0.3.1 is in no subnet" in str(problems(node))
-        assert "if the network is correct, create the pod again" in str(problems(node))
+        wait_for(lambda: f"{far} via 192.0.3.1" in use.pod.ip("route show"), 10, node.rows)
+        assert "scope link" in use.pod.ip("route show 192.0.2.0/23") and not problems(node)
         change(use, **wider, gateway="192.0.2.3")
         wait_for(lambda: f"{far} via 192.0.2.3" in use.pod.ip("route show") and not problems(node))
 

@@ -2,6 +2,7 @@
 """statctl diagnose judges by what the pod's kernel has, and says what it could not check."""
 
 import json
+import re
 import socket
 
 import pytest
@@ -185,11 +186,14 @@ def test_route_that_was_added_again_by_hand_is_no_difference(node):
 
 def test_table_of_an_earlier_release_is_set_again(node):
     with web(node) as use:
+        digest = re.search(r"digest-\w+", use.pod.run("nft", "list table inet netclaim"))[0]
         use.pod.run("nft", "rename chain inet netclaim corrected correct-answers")
+        use.pod.run("nft", f"delete chain inet netclaim {digest}")
         assert "nftables" in checks_of(node)
         node.change_spec()
         use.attach()
-        wait_for(lambda: not checks_of(node), 10, "the new table")
+        wait_for(lambda: digest in use.pod.run("nft", "list ruleset"), 10, "the new table")
+        assert not checks_of(node)
 
 
 # --- routes

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "statd/upkeep/inspection.h"
+#include "statd/observer/inspection.h"
 
 #include "common/base/log.h"
 #include "common/record/check.h"
+#include "statd/observer/observed.h"
+#include "statd/upkeep/routers.h"
 #include "statd/plan/claim_follow.h"
-#include "statd/probes/probes.h"
 #include "statd/upkeep/findings.h"
 #include "statd/upkeep/follow.h"
-#include "statd/upkeep/routers.h"
 #include "statd/upkeep/settle.h"
 
 #define FIRST_PAUSE_MS    2000 /* between two announcements: RFC 5227, 1.1 */
@@ -17,6 +17,7 @@
 #define CHANGE_PAUSE_MS   100 /* a change may come in several steps */
 #define CHANGE_ATTEMPTS 3 /* after which a link that cannot be inspected holds up no rollout */
 #define ASK_ATTEMPTS    3 /* after which a round is judged without its answers */
+#define UNHEARD_MS      60000 /* STP of a switch forwards after up to 50 s */
 #define SUCCESSOR_WAIT_MS 60000
 #define SHARING_MS        1000 /* a repetition accepts another link's result of this age */
 #define PROBE_LASTS_MS 30000 /* for so long an address is not probed again before a question */
@@ -24,25 +25,22 @@
 	5000 /* a hop that the kernel has heard from within this time is not asked */
 
 struct inspection {
-	UT_hash_handle hh;
+	struct observed_link *link;
 	struct statd *s;
-	struct retry retry;
 	char *pool;
 	enum probe_urgency urgency;
-	bool is_due;       /* the claim's next settle reads the link */
-	bool has_answers;  /* that reading is the second one of its round */
-	bool is_new;       /* the link has had no round yet */
-	bool probes;       /* this round probes the addresses */
-	bool owes_probe;   /* a round must do that when the next hops are judged */
-	bool announces;    /* at the end */
+	bool has_answers; /* the next reading is the second one of its round */
+	bool is_new;      /* the link has had no round yet */
+	bool probes;      /* this round probes the addresses */
+	bool owes_probe;  /* a round must do that when the next hops are judged */
+	bool announces;   /* at the end */
+	bool is_late; /* its first announcement may have reached nobody, so that one has IPv6, too */
 	bool has_new_mac;  /* the next round begins by announcing it */
 	bool is_of_change; /* a change of the link has started it, and it has no verdict yet */
-	bool is_resumed;   /* the claim's status may show a problem from before a restart */
 	bool is_pending;   /* the last verdict waits for a confirmation */
 	bool takes_turn;
-	bool is_suspect; /* the link may be the only one that is cut off */
-	bool has_warned; /* the other links of its network know of the silence */
-	struct silence silence;
+	bool is_suspect;    /* the link may be the only one that is cut off */
+	bool has_warned;    /* the other links of its network know of the silence */
 	uint64_t pause_ms;  /* before a repetition */
 	uint64_t began_ms;  /* this round */
 	uint64_t since_ms;  /* as in struct probe_request */
@@ -52,21 +50,14 @@ struct inspection {
 	struct probe_order *questions;
 	struct probe_result answers;
 	unsigned n_failures; /* of the questions, in a row */
-	unsigned
-		restarts; /* so far; the answer to a reading from before the last one is ignored */
-	unsigned asked_at; /* restarts when the last reading was sent */
-	char key[];
+	unsigned n_unread;   /* readings that have failed, in a row */
 };
 
 static struct inspection *find_inspection(const struct statd *s, const char *key)
 {
-	return HASH_GET(s->goals.inspections, key);
-}
+	const struct observed_link *link = HASH_GET(s->watch.links, key);
 
-static uint64_t interval_ms(const struct statd *s)
-{
-	return s->options->watch_interval_ms > 0 ? (uint64_t)s->options->watch_interval_ms
-						 : WATCH_INTERVAL_S * UINT64_C(1000);
+	return link ? link->inspection : NULL;
 }
 
 static uint64_t ago(uint64_t span_ms)
@@ -99,7 +90,8 @@ static void hand_over_change(struct inspection *k)
 	await_successor(k->s, k->pool);
 	TABLE_FOR_EACH (at, k->s->tables.allocations)
 		if (str_equal(alloc_row_of(at)->logical_pool, k->pool) &&
-			row_may_be_probed(k->s, alloc_row_of(at))) {
+			row_may_be_probed(k->s, alloc_row_of(at)) &&
+			!str_equal(at->key, k->link->key)) {
 			inspection_soon(k->s, at->key, INSPECT_OUTDATED);
 			return;
 		}
@@ -126,11 +118,11 @@ static void take_over_change(struct inspection *k)
 
 bool inspections_judge_a_change(const struct statd *s)
 {
-	const struct inspection *k = s->goals.inspections;
+	const struct observed_link *link = s->watch.links;
 
-	while (k && !k->is_of_change)
-		k = k->hh.next;
-	return k || s->goals.unjudged.n > 0;
+	while (link && !(link->inspection && link->inspection->is_of_change))
+		link = link->hh.next;
+	return link || s->goals.unjudged.n > 0;
 }
 
 /* --- the life of an inspection ------------------------------------------------------------ */
@@ -150,77 +142,67 @@ static void inspection_free(struct inspection *k)
 	end_change(k);
 	end_order(k, NULL, NULL);
 	probes_cancel(k->questions);
-	(void)retry_cancel(&k->s->goals.retries, &k->retry);
-	HASH_DEL(k->s->goals.inspections, k);
+	observed_link_at(k->link, AT_ROUND, 0);
+	k->link->inspection = NULL;
 	probe_result_fini(&k->answers);
 	free(k->pool);
 	free(k);
 }
 
-static void drop_inspection(struct retry *retry)
+void inspection_abort(struct observed_link *link)
 {
-	inspection_free(container_of(retry, struct inspection, retry));
-}
-
-/* If the settle does not get as far as the step, the retry asks again. */
-static void on_reading_due(struct retry *retry)
-{
-	struct inspection *k = container_of(retry, struct inspection, retry);
-	const struct alloc_row *row = table_get(k->s->tables.allocations, k->key);
+	const struct alloc_row *row = observed_row(link);
 	struct err err;
 
-	if (!row_can_be_inspected(k->s, row)) {
-		(void)err_set(&err, ERR_CONFLICT, "%s",
-			row && row->state.v == STATE_ATTACHED
-				? "netclaim has just restarted, and the container runtime has not passed it the pod yet. Try again in a few seconds"
-				: "the device is not attached to a running pod");
-		end_order(k, NULL, &err);
-		hand_over_change(k);
-		inspection_free(k);
+	if (!link->inspection)
 		return;
+	(void)err_set(&err, ERR_CONFLICT, "%s",
+		row && row->state.v == STATE_ATTACHED
+			? "netclaim has just restarted, and the container runtime has not passed it the pod yet. Try again in a few seconds"
+			: "the device is not attached to a running pod");
+	if (!link->s->stopping) {
+		end_order(link->inspection, NULL, &err);
+		hand_over_change(link->inspection);
 	}
-	if (k->questions) { /* the alarm only keeps it in the list of what a stop frees */
-		retry_in(&k->s->goals.retries, retry, MOST_PAUSE_MS);
-		return;
-	}
-	k->is_due = true;
-	settle_soon(k->s, row->claim_uid)->chores |= DUE(STEP_INSPECT);
-	retry_later(&k->s->goals.retries, retry, PEER_NONE, RETRY_NO_LIMIT);
+	inspection_free(link->inspection);
 }
 
-static void schedule_reading(struct inspection *k, uint64_t delay_ms)
+/* A peer that does not answer may only be restarting. */
+void inspection_fail(struct observed_link *link, const struct err *err)
 {
-	k->is_due = false;
-	k->retry.attempts = 0;
-	retry_in(&k->s->goals.retries, &k->retry, delay_ms);
+	struct inspection *k = link->inspection;
+	const bool is_unanswered = err->kind == ERR_UNAVAILABLE || err->kind == ERR_DEADLINE;
+	const uint64_t pause_ms = (uint64_t)CHANGE_PAUSE_MS << MIN(k->n_unread, 10);
+
+	if (++k->n_unread >= CHANGE_ATTEMPTS && !is_unanswered)
+		end_change(k);
+	if (!is_unanswered)
+		end_order(k, NULL, err);
+	observed_link_at(link, AT_ROUND,
+		now_ms() + MIN(pause_ms, is_unanswered ? FIRST_PAUSE_MS : MOST_PAUSE_MS));
 }
 
 static void schedule_round(struct inspection *k, enum probe_urgency urgency, uint64_t delay_ms)
 {
 	probes_cancel(take_ptr(k->questions));
-	k->restarts++;
 	k->has_answers = false;
 	k->urgency = k->order.done ? URGENCY_DIAGNOSIS : urgency;
 	k->began_ms = k->since_ms = now_ms() + delay_ms;
-	schedule_reading(k, delay_ms);
+	observed_link_at(k->link, AT_ROUND, k->began_ms);
 }
 
 /* A probe that only routine has asked for must not delay a more urgent round. */
 static struct inspection *inspect_anew(
 	struct statd *s, const char *key, enum probe_urgency urgency, uint64_t delay_ms)
 {
-	struct inspection *k = find_inspection(s, key);
+	struct observed_link *link = observed_link_get(s, key);
+	struct inspection *k = link->inspection;
 
 	if (!k) {
-		const struct alloc_row *row = table_get(s->tables.allocations, key);
-
-		k = xcalloc(1, sizeof(*k) + strlen(key) + 1);
-		memcpy(k->key, key, strlen(key) + 1);
-		k->s = s;
-		k->pool = row ? xstrdup_opt(row->logical_pool) : NULL;
-		k->retry = (struct retry){.run = on_reading_due, .drop = drop_inspection};
-		k->pause_ms = FIRST_PAUSE_MS;
-		HASH_ADD_STR(s->goals.inspections, key, k);
+		k = link->inspection = NEW(struct inspection, link, s,
+			xstrdup_opt(observed_row(link)->logical_pool),
+			.pause_ms = FIRST_PAUSE_MS);
+		link->history.silence = (struct silence){};
 	}
 	if (k->urgency == URGENCY_ROUTINE && k->probes) {
 		k->probes = false;
@@ -235,7 +217,7 @@ static bool manager_inspects(const struct alloc_row *row)
 	return manager_type_parse(row->manager)->moves_link;
 }
 
-void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
+void inspection_start(struct statd *s, const char *key, struct alloc_row *row, bool is_late)
 {
 	const bool is_probed = row->is_probed.v;
 	struct inspection *k;
@@ -248,6 +230,8 @@ void inspection_start(struct statd *s, const char *key, struct alloc_row *row)
 	row->is_inspection_due = (struct rec_bool){true, true};
 	k = inspect_anew(s, key, URGENCY_POD, FIRST_PAUSE_MS);
 	k->is_new = k->announces = true;
+	k->is_late = is_late;
+	k->link->unheard = (struct unheard){.since_ms = now_ms()};
 	k->probes = !is_probed;
 	k->probed_ms = is_probed ? now_ms() : 0;
 }
@@ -260,7 +244,7 @@ void inspection_resume(struct statd *s, const char *key)
 	if (find_inspection(s, key) || s->stopping)
 		return;
 	k = inspect_anew(s, key, URGENCY_POD, FIRST_PAUSE_MS);
-	k->is_resumed = k->probes = true;
+	k->probes = true;
 	k->is_suspect = router_problem_of(row) != NULL;
 	k->is_of_change = routers_await_verdict(row);
 }
@@ -291,14 +275,10 @@ void inspection_see_carriers(struct statd *s)
 		if (fault || !manager_inspects(row))
 			continue;
 		k = inspect_anew(s, at->key, URGENCY_NETWORK, FIRST_PAUSE_MS);
-		k->owes_probe = k->announces = true;
+		k->owes_probe = k->announces = k->is_late = true;
+		k->link->unheard = (struct unheard){.since_ms = now_ms()};
 		k->probed_ms = 0;
 	}
-}
-
-bool inspection_is_under_way(const struct statd *s, const char *key)
-{
-	return find_inspection(s, key) != NULL;
 }
 
 void inspection_soon(struct statd *s, const char *key, enum inspection_cause cause)
@@ -323,7 +303,7 @@ void inspection_soon(struct statd *s, const char *key, enum inspection_cause cau
 	k->has_warned |= cause == INSPECT_SILENCE;
 	k->probes |= cause == INSPECT_RIVAL;
 	if (cause == INSPECT_OUTDATED)
-		k->since_ms = ago(2 * interval_ms(s));
+		k->since_ms = ago(2 * watch_interval_ms(s));
 }
 
 void inspection_see_change(struct statd *s, const char *key)
@@ -335,7 +315,7 @@ void inspection_see_change(struct statd *s, const char *key)
 	k = inspect_anew(s, key, URGENCY_NETWORK, CHANGE_PAUSE_MS);
 	k->is_of_change = k->has_warned = true;
 	k->is_suspect = false;
-	k->silence = (struct silence){};
+	k->link->history.silence = (struct silence){};
 	k->pause_ms = FIRST_PAUSE_MS;
 	k->since_ms = ago(SHARING_MS);
 }
@@ -376,7 +356,7 @@ static void on_answers(void *ctx, struct probe_result *result)
 		return;
 	}
 	k->has_answers = true;
-	schedule_reading(k, 0);
+	observed_link_at(k->link, AT_ROUND, now_ms());
 }
 
 static bool can_ask(const struct link_findings *found)
@@ -437,8 +417,7 @@ static void order_questions(
 			strlist_has(&row->addresses, found->addresses.v[i]))
 			strlist_add(&request.addresses, found->addresses.v[i]);
 	list_hops(k, row, found, &request.hops);
-	k->questions = probes_order(k->s, k->key, &request, on_answers, k);
-	schedule_reading(k, MOST_PAUSE_MS);
+	k->questions = probes_order(k->s, k->link->key, &request, on_answers, k);
 	strlist_fini(&request.addresses);
 	free(request.hops.v);
 }
@@ -457,8 +436,6 @@ static void add_answers_of_hops(const struct inspection *k, struct link_findings
 		if (to->ways && hop->answers.set &&
 			str_equal(to->ways->out->gateway, hop->address))
 			to->ways->out->next_hop.v = hop->answers.v ? HOP_ANSWERS : HOP_SILENT;
-		if (hop->answers.set && str_equal(to->route_gateway, hop->address))
-			to->next_hop_is_silent = (struct rec_bool){!hop->answers.v, true};
 	}
 	router = to->router ? next_hop_find(&to->next_hops, to->router) : NULL;
 	if (!router)
@@ -488,20 +465,6 @@ static void add_rivals(
 	str_replace(&to->unasked, why ? why : k->answers.why_unprobed);
 }
 
-/* The link may have lost the address since the question. */
-static char *describe_conflict(const struct link_findings *found, const struct alloc_row *row)
-{
-	if (found->rivals.n == 0 || (config_withholds_lease(row->config) &&
-					    str_equal(row->leased, found->rivals.v[0].key)))
-		return NULL;
-	return xasprintf(
-		"the host %.*s also has its address %s: give that host another address, or %sdelete the pod",
-		TAKEN_MAC_SIZE - 1, found->rivals.v[0].value, found->rivals.v[0].key,
-		row->leased
-			? "take this one out of the DHCP server's range and "
-			: "exclude this one from the network (or choose another, if it is static) and ");
-}
-
 /* Pods that have started since a router fell silent have never heard it. */
 static void inspect_latecomers(struct statd *s, const struct alloc_row *first)
 {
@@ -524,7 +487,7 @@ static void warn_network(struct inspection *k, const struct alloc_row *first)
 
 		if (!row->routers || router_problem_of(row) ||
 			!str_equal(row->logical_pool, first->logical_pool) ||
-			!row_may_be_probed(k->s, row) || strcmp(at->key, k->key) == 0)
+			!row_may_be_probed(k->s, row) || strcmp(at->key, k->link->key) == 0)
 			continue;
 		LIST_FOR_EACH (const struct next_hop, hop, &k->answers.hops)
 			if (hop->answers.set && !hop->answers.v &&
@@ -559,64 +522,43 @@ static void share_with_node(
 		inspect_latecomers(k->s, row);
 }
 
-/* Returns whether the row has changed. */
-static bool take_routers(
-	struct inspection *k, struct alloc_row *row, const struct link_findings *found)
+uint64_t inspection_add_answers(
+	struct observed_link *link, struct alloc_row *row, struct observation *seen)
 {
-	const enum routers_care care = !row_is_watched(k->s, row) ? ROUTERS_UNWATCHED
-				       : k->order.done            ? ROUTERS_DIAGNOSED
-								  : ROUTERS_WATCHED;
-	struct routers_verdict verdict;
-	bool has_changed = false;
+	struct inspection *k = link->inspection;
 
-	routers_remember(row, found);
+	k->n_unread = 0;
+	if (!k->has_answers)
+		return 0;
+	seen->has_answers = true;
+	seen->has_probed = k->answers.has_probed;
+	add_answers_of_hops(k, &seen->link);
+	add_rivals(k, row, &seen->link);
+	routers_remember(row, &seen->link);
 	routers_remember_proxy(row, taken_proxy(&k->s->address_turns.taken));
-	routers_recall(row, found, &k->s->watch.known);
-	verdict = routers_judge(row, found, care, &k->silence);
-	k->is_pending = verdict.is_pending;
-	for (enum problem_kind kind = PROBLEM_ROUTER_SILENT; kind <= PROBLEM_ROUTER_LOST;
-		kind++) {
-		const enum event_reason reason =
-			kind == PROBLEM_ROUTER_LOST ? EVENT_ROUTER_LOST : EVENT_ROUTER_SILENT;
-
-		/* a problem that only gets another cause is not over */
-		has_changed |= verdict.message && kind != verdict.kind
-				       ? problem_set(row, kind, NULL)
-				       : finding_set(k->s, row, kind, reason, verdict.message);
-	}
-	if (!k->is_pending)
-		routers_end_change(row);
-	if (care != ROUTERS_UNWATCHED && pool_of_row(&k->s->config.spec, row))
-		share_with_node(k, row, found);
-	if (!k->has_warned && (k->silence.n_silent > 0 || verdict.message))
-		warn_network(k, row);
-	free(verdict.message);
-	return has_changed;
+	routers_recall(row, &seen->link, &k->s->watch.known);
+	if (k->answers.has_probed)
+		k->probed_ms = seen->link.rivals.n == 0 ? now_ms() : 0;
+	k->owes_probe &= !k->answers.has_probed && can_ask(&seen->link);
+	if (can_ask(&seen->link))
+		take_over_change(k);
+	return k->began_ms;
 }
 
-/* Returns whether there is a problem, or may be one. */
-static bool take_findings(struct goal *g, struct allocation *a, struct inspection *k,
-	const struct link_findings *found)
+static bool has_problem(const struct inspection *k, const struct alloc_row *row)
 {
-	cleanup_free char *conflict = describe_conflict(found, allocation_row(g, a));
-	bool has_changed = k->is_resumed, has_problem;
-	struct alloc_row row;
+	return k->is_pending || problem_find(row, PROBLEM_CONFLICT) || router_problem_of(row);
+}
 
-	allocation_take(g, a, &row);
-	if (found->has_carrier.v || !found->is_up.v) /* a lost carrier ends no conflict */
-		has_changed |= finding_set(
-			g->s, &row, PROBLEM_CONFLICT, EVENT_ADDRESS_CONFLICT, conflict);
-	has_changed |= take_routers(k, &row, found);
-	if (has_changed)
-		allocation_changes_status(a, STATUS_DELAY_MS);
-	has_problem = conflict || k->is_pending || problem_find(&row, PROBLEM_ROUTER_SILENT) ||
-		      problem_find(&row, PROBLEM_ROUTER_LOST);
-	row.is_inspection_due.v = row.is_inspection_due.set =
-		has_problem || problem_find(&row, PROBLEM_NO_CARRIER) ||
-		routers_await_verdict(&row) || (k->owes_probe && row.is_inspection_due.v);
-	(void)allocation_put(g, a, &row);
-	k->is_resumed = false;
-	return has_problem;
+void inspection_update_row(
+	struct observed_link *link, struct alloc_row *row, const struct consequences *c)
+{
+	struct inspection *k = link->inspection;
+
+	k->is_pending = c->is_pending;
+	row->is_inspection_due.v = row->is_inspection_due.set =
+		has_problem(k, row) || problem_find(row, PROBLEM_NO_CARRIER) ||
+		routers_await_verdict(row) || (k->owes_probe && row->is_inspection_due.v);
 }
 
 /* A short interval of the watch also shortens the pauses. */
@@ -625,7 +567,7 @@ static void repeat_later(struct inspection *k)
 	const uint64_t confirm_ms =
 		MAX(k->began_ms + CONFIRM_PERIOD_MS, now_ms() + LEAST_PAUSE_MS) - now_ms();
 	const uint64_t pause_ms =
-		MIN(k->is_pending ? confirm_ms : k->pause_ms, interval_ms(k->s));
+		MIN(k->is_pending ? confirm_ms : k->pause_ms, watch_interval_ms(k->s));
 
 	schedule_round(k, k->is_pending ? URGENCY_NETWORK : URGENCY_POD, pause_ms);
 	k->since_ms -= MIN(pause_ms, SHARING_MS);
@@ -643,31 +585,50 @@ static void see_broadcast(struct inspection *k, const struct alloc_row *row)
 	k->announces &= !(k->is_new && k->answers.has_broadcast && n_ipv4 == 1);
 }
 
-static void end_round(struct goal *g, struct allocation *a, struct inspection *k,
-	const struct link_findings *read)
+/* The path to the LAN may begin to work after the link has announced itself, as behind a switch with STP. Only the first answer of
+ * a next hop shows that, so a new link asks a silent one again for a while. */
+static void see_path(struct inspection *k, const struct link_findings *found,
+	const struct link_check *routers)
 {
-	struct link_findings found;
-	bool has_problem;
+	struct observed_link *link = k->link;
+	const uint64_t age_ms = now_ms() - link->unheard.since_ms;
 
-	rec_copy(&rec_link_findings, &found, read);
-	add_answers_of_hops(k, &found);
-	add_rivals(k, allocation_row(g, a), &found);
-	if (k->answers.has_probed)
-		k->probed_ms = found.rivals.n == 0 ? now_ms() : 0;
-	k->owes_probe &= !k->answers.has_probed && can_ask(&found);
-	if (can_ask(&found))
-		take_over_change(k);
-	has_problem = take_findings(g, a, k, &found);
-	see_broadcast(k, allocation_row(g, a));
-	if (routers_confirm_subnet(allocation_row(g, a), &found))
+	if (!link->unheard.since_ms)
+		return;
+	if (routers->result == CHECK_GOOD || (can_ask(found) && found->next_hops.n == 0)) {
+		k->announces |= link->unheard.was_silent;
+		k->is_late |= link->unheard.was_silent;
+		link->unheard = (struct unheard){};
+		return;
+	}
+	link->unheard.was_silent = true;
+	if (routers->cause == CAUSE_NO_KNOWN_HOP && age_ms < UNHEARD_MS) {
+		link->asks_again = true;
+		observed_link_by(link, AT_LOOK, now_ms() + MAX(age_ms, CONFIRM_PERIOD_MS));
+	}
+}
+
+static void end_round(
+	struct inspection *k, struct link_findings *found, const struct link_check *routers)
+{
+	const struct alloc_row *row = observed_row(k->link);
+
+	if (row_is_watched(k->s, row) && pool_of_row(&k->s->config.spec, row))
+		share_with_node(k, row, found);
+	if (!k->has_warned && routers->result == CHECK_BAD)
+		warn_network(k, row);
+	see_broadcast(k, row);
+	see_path(k, found, routers);
+	if (routers_confirm_subnet(row, found))
 		free(take_ptr(
-			found.other_subnet)); /* or statctl would blame the network's subnet */
-	end_order(k, &found, NULL);
+			found->other_subnet)); /* or statctl would blame the network's subnet */
+	found->lost_hop = xstrdup_opt(routers->hop);
+	end_order(k, found, NULL);
 	if (!k->is_pending)
 		end_change(k);
 	k->is_suspect = k->answers.is_cut_off_alone;
 	k->is_new = k->takes_turn = k->probes = false;
-	if (has_problem) {
+	if (has_problem(k, row)) {
 		repeat_later(k);
 	} else if (k->owes_probe) {
 		k->probes = true;
@@ -675,33 +636,27 @@ static void end_round(struct goal *g, struct allocation *a, struct inspection *k
 		schedule_round(k, URGENCY_ROUTINE, 0);
 		k->since_ms = 0;
 	} else {
-		if (k->announces && can_ask(&found))
-			probes_announce(k->s, k->key, MAX(k->urgency, URGENCY_POD), false);
+		if (k->announces && can_ask(found))
+			probes_announce(
+				k->s, k->link->key, MAX(k->urgency, URGENCY_POD), k->is_late);
 		inspection_free(k);
 	}
-	rec_fini(&rec_link_findings, &found);
 }
 
-static void on_inspected(struct goal *g, struct allocation *a, const struct err *err,
-	const void *result, int *fds UNUSED)
+void inspection_go_on(
+	struct observed_link *link, struct observation *seen, const struct link_checks *checks)
 {
-	struct inspection *k = find_inspection(g->s, a->key);
+	struct inspection *k = link->inspection;
 
-	if (!k || k->asked_at != k->restarts || (err && g->silent != PEER_NONE))
-		return;
-	if (err) {
-		LOG(DEBUG, FIELDS(F("claim", a->claim->uid), F("err", err->message)),
-			"a link cannot be inspected");
-		end_order(k, NULL, err);
-		if (k->retry.attempts >= CHANGE_ATTEMPTS)
-			end_change(k);
-		return;
+	if (seen->has_answers) {
+		end_round(k, &seen->link, &checks->of[SUBJECT_ROUTERS]);
+	} else if (k->has_new_mac) {
+		k->has_new_mac = false;
+		link->steps |= can_ask(&seen->link) ? ANNOUNCES_MAC : 0;
+		schedule_round(k, k->urgency, CHANGE_PAUSE_MS);
+	} else {
+		order_questions(k, observed_row(link), &seen->link);
 	}
-	k->has_new_mac = false;
-	if (k->has_answers)
-		end_round(g, a, k, result);
-	else
-		order_questions(k, allocation_row(g, a), result);
 }
 
 /* --- the readings ------------------------------------------------------------------------- */
@@ -717,43 +672,29 @@ static bool has_silent_hop(const struct next_hops *hops)
 /* A switch's answer to the last round's broadcast has also confirmed the kernel's entry, so only a later confirmation counts. */
 static uint64_t confirmation_ms(const struct inspection *k)
 {
-	return MIN(MIN(CONFIRMED_MS, interval_ms(k->s) / 2), now_ms() - k->asked_ms);
+	return MIN(MIN(CONFIRMED_MS, watch_interval_ms(k->s) / 2), now_ms() - k->asked_ms);
 }
 
-void step_inspect(struct goal *g, struct allocation *a)
+void inspection_prepare(
+	struct observed_link *link, struct device_read *to, struct device_attach *description)
 {
-	const struct alloc_row *row = allocation_row(g, a);
-	struct inspection *k = find_inspection(g->s, a->key);
-	struct device_alloc alloc = row_alloc_with_place(row);
-	struct device_inspect request = {.allocation = &alloc, .if_name = row->pod_if_name};
-	struct device_attach description = {.allocation = &alloc,
-		.if_name = plan_if_name(row->config, row->prepared),
-		.sandbox_id = row->sandbox_id};
-	int fds[2];
+	const struct alloc_row *row = observed_row(link);
+	const struct inspection *k = link->inspection;
 
-	if (!k || !k->is_due)
+	to->confirmed_ms.v = (int64_t)confirmation_ms(k);
+	to->failed_ms.v = (int64_t)MIN(2 * watch_interval_ms(k->s), now_ms() - k->asked_ms);
+	to->destination = k->order.destination;
+	if (!k->has_answers)
 		return;
-	k->asked_at = k->restarts;
-	request.has_new_mac = (struct rec_bool){k->has_new_mac, k->has_new_mac};
-	request.confirmed_ms = (struct rec_int){(int64_t)confirmation_ms(k), true};
-	request.failed_ms = (struct rec_int){
-		(int64_t)MIN(2 * interval_ms(g->s), now_ms() - k->asked_ms), true};
-	request.is_last = (struct rec_bool){k->has_answers, true};
-	request.has_silence =
-		(struct rec_bool){k->has_answers && has_silent_hop(&k->answers.hops), true};
-	request.reads_children =
-		(struct rec_bool){k->has_answers && (k->answers.has_probed || k->is_new) &&
-					  !why_rivals_are_not_asked(g->s, row),
-			true};
-	request.destination = k->order.destination;
-	if (k->order.done && k->has_answers) {
-		attach_add_cluster(g->s, row, &description);
-		request.description = &description;
-		request.mac = row->mac;
-		request.connection = k->order.connection;
-	}
-	allocation_fds(g, a, fds);
-	goal_call(g, allocation_manager(g, a), API_DEVICE_INSPECT, &request, &fds[1],
-		on_inspected);
-	attach_drop_cluster(&description);
+	to->has_silence = (struct rec_bool){has_silent_hop(&k->answers.hops), true};
+	to->reads_children = (struct rec_bool){
+		(k->answers.has_probed || k->is_new) && !why_rivals_are_not_asked(k->s, row),
+		true};
+	to->reads_macvlans =
+		(struct rec_bool){k->order.done || problem_find(row, PROBLEM_CONFLICT), true};
+	if (!k->order.done)
+		return;
+	attach_add_cluster(k->s, row, description);
+	to->description = description;
+	to->connection = k->order.connection;
 }

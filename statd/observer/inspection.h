@@ -2,21 +2,19 @@
 #pragma once
 
 /*
- * Inspects a link in a running pod: two seconds after its attach, when its carrier returns or its next hops
- * change, for the watch (watch.h), and for `statctl diagnose`. It is the one judge of a host that has the same address, of a
- * silent router (routers.h), and of a port that STP blocks. It sends nothing itself. One round is:
+ * An inspection is what a link asks other hosts: two seconds after its attach, when its carrier returns or its next hops change,
+ * for the watch, and for `statctl diagnose`. The observer reads the link and judges it (observer.h). One round is:
  *
- *	read the link ─▶ order the questions (statd/probes/probes.h) ─▶ read it again ─▶ judge
+ *	read the link ─▶ order the questions (statd/probes/probes.h) ─▶ read it again, and add the answers
  *
- * Each reading is a step of a settle, and the waiting is outside of any goal, so no call for the claim
- * waits. An inspection that finds a problem is repeated until the problem is over. Any other one ends.
+ * An inspection that finds a problem is repeated until the problem is over. Any other one ends.
  */
 
 #include "common/wire/api_diagnosis.h"
 #include "statd/state_machine/goal.h"
 
-/* For the copy of a row whose link is new in its pod. */
-void inspection_start(struct statd *s, const char *key, struct alloc_row *row);
+/* For the copy of a row whose link is new in its pod. is_late: it has had no carrier to announce itself. */
+void inspection_start(struct statd *s, const char *key, struct alloc_row *row, bool is_late);
 /* For a link in use whose inspection a restart has interrupted. */
 void inspection_resume(struct statd *s, const char *key);
 /* For a link in use whose MAC address has changed, as with that of its parent. */
@@ -32,12 +30,10 @@ enum inspection_cause {
 };
 /* Inspects a link in use now, unless that is under way with the same urgency. */
 void inspection_soon(struct statd *s, const char *key, enum inspection_cause cause);
-bool inspection_is_under_way(const struct statd *s, const char *key);
 /* For a link in use that has just got other routes or gateways. */
 void inspection_see_change(struct statd *s, const char *key);
 /* Whether such a change is still without a verdict. If its pods have ended, their successors are waited for, for a minute. */
 bool inspections_judge_a_change(const struct statd *s);
-step_fn step_inspect;
 
 /* Gets the findings, or the reason for their lack. Both are NULL if statd ends. */
 typedef void inspection_done_fn(
