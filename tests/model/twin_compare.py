@@ -52,13 +52,15 @@ def look(scene, pod, twin, silence):
     addresses = [address.partition("/")[0] for parent in present for address in parent.addresses]
     reach = reach_of(sandboxes, pod.networks, scene.world.node, addresses, scene.hosts, silence)
     found |= differences(*({"reach": lines} for lines in reach))
+    if old := scene.old_leases(pod):
+        found["leases"] = [f"running: {address}" for address in old]
     if (problems := problems_of(scene, pod)) and not problems_of(scene, twin):
         found["problems"] = [f"running: {line}" for line in problems]
     return found
 
 
 def compare_with_one_twin(scene, pod, silence):
-    twin = scene.launch(pod.networks, pod.parameters, scene.deadline())
+    twin = scene.launch(pod, scene.deadline())
     found = {}
 
     def is_equal():

@@ -14,7 +14,7 @@ COMPARE = {"do": "compare"}
 FAR, FAR6 = "172.30.0.0/16", "fd00:30::/48"  # behind the routers
 WIDE = "10.0.0.0/8"  # covers the pods and Services of the cluster
 TABLE = 100
-METHODS = ("device.attach", "netns.sysctl", "netns.guard", "netns.filter", "netns.answers")
+METHODS = ("device.attach", "netns.apply")
 CLUSTER_SUBNETS = ([POD_NETWORKS[0]], [*POD_NETWORKS, *SERVICES], [SERVICES[0]])
 
 
@@ -116,7 +116,8 @@ def choose_network(random, segment, kind):
 def choose_setup(random, kind):
     """The first line of a walk."""
     networks = {name: choose_network(random, segment, kind) for name, segment in SEGMENTS.items()}
-    return {"pods": kind, "podNetwork": random.choice(POD_NETWORK_KINDS), "networks": networks}
+    setup = {"pods": kind, "podNetwork": random.choice(POD_NETWORK_KINDS), "networks": networks}
+    return setup | {"renews": any(network.get("dhcp") for network in networks.values())}
 
 
 class Chooser:
@@ -148,6 +149,8 @@ class Chooser:
             (self.configure, 14),
             (self.configure_cluster, 1.5),
             (self.addresses, 5),
+            (self.leases, 4 * self.scene.renews),
+            (self.carrier, 3),
             (self.mtu, 2),
             (self.rename, 2),
             (self.exchange, 1),
@@ -228,6 +231,8 @@ class Chooser:
         for path in self.random.sample(list(values), self.random.choice([0, 0, 1, 2, 3])):
             set_field(parameters, path, self.random.choice(values[path]))
         event = {"do": "start", "pod": next(self.pod_names), "networks": networks}
+        if len(networks) > 1 and self.random.random() < 0.6:
+            event["claims"] = "each"
         yield event | ({"parameters": parameters} if parameters else {})
 
     def end(self):
@@ -244,6 +249,16 @@ class Chooser:
     def addresses(self):
         name = self.network()
         yield self.interrupted(self.new_addresses(name), 0.15, name)
+
+    def leases(self):
+        yield {"do": "leases"}
+
+    def carrier(self):
+        """Something else may change while the cable is out."""
+        name = self.network()
+        yield {"do": "carrier", "parent": name, "present": False}
+        yield from self.random.choice([self.configure, self.leases, self.restart, list])()
+        yield self.interrupted({"do": "carrier", "parent": name, "present": True}, 0.15, name)
 
     def mtu(self):
         name = self.network()
@@ -284,7 +299,7 @@ class Chooser:
 
     def while_away(self):
         yield {"do": "kill", "daemon": self.daemon()}
-        stories = [self.addresses, self.mtu, self.rename, self.exchange, self.replug]
+        stories = [self.addresses, self.leases, self.mtu, self.rename, self.exchange, self.replug]
         for event in self.random.choice(stories)():
             if event is not COMPARE:
                 yield {key: value for key, value in event.items() if key != "interrupt"}

@@ -53,6 +53,7 @@ class Parent:
         self.name, self.mtu = f"{segment.stem}0", DEFAULT_MTU
         self.addresses = segment.usual_addresses
         self.is_plugged = False  # pods can have devices of it
+        self.has_carrier = True
         self.index = None  # None: the node does not have the link
 
     def is_chosen_by(self, selector):
@@ -87,6 +88,17 @@ class Parent:
         self._configure(
             f"link set {old} down", f"link set {old} name {name}", f"link set {name} up"
         )
+
+    def far_names(self):
+        """The ends of its cables at the switch."""
+        return [self.far_name] if self.index else []
+
+    def set_carrier(self, has_carrier):
+        """A new link has a carrier, so the scene does not replace one that has none."""
+        self.has_carrier = has_carrier
+        state = "up" if has_carrier else "down"
+        configure(self.world.peer, *(f"link set {far} {state}" for far in self.far_names()))
+        self._configure()
 
     def set_mtu(self, mtu):
         self.mtu = mtu
@@ -143,6 +155,10 @@ class PhysicalFunction(Parent):
         cable.wanted_bridge = lambda: on_wire() and self.segment.bridge
         cable.connect()
         return cable
+
+    def far_names(self):
+        functions = self.adapter.functions
+        return [self.far_name, *(f"far{each.far_index}" for each in functions if each.exists)]
 
     def plug(self):
         """The manager creates the VFs itself if it finds none when it is configured."""

@@ -29,6 +29,8 @@ MANAGERS = {"macvlan": "dmgr-macvlan", "vf": "dmgr-sriov"}
 MAX_PODS = 2
 IDLE_SECONDS = 0.3  # without a message, after which an interruption is no longer expected
 BROKEN = {"lost", "failed"}  # kinds of problems
+LEASED = (range(100, 126), range(126, 151))  # the host numbers that the DHCP server may have
+RENEWS = ("--dhcp-authoritative", "--dhcp-option=58,2", "--dhcp-option=59,600")
 
 
 class Difference(Exception):
@@ -47,13 +49,19 @@ class Difference(Exception):
 
 @dataclasses.dataclass
 class Workload:
-    """A pod with its claim, which has one device of each entry of networks."""
+    """A pod with one device of each entry of networks."""
 
     networks: list
     parameters: dict
-    use: Use = None
+    has_claim_for_each: bool = False  # otherwise one claim has all devices
+    uses: list = ()  # of each claim
     devices: list = ()
     foreign: ForeignObjects = None
+
+    @property
+    def use(self):
+        """The one that has the sandbox."""
+        return self.uses[0]
 
 
 def set_field(fields, path, value):
@@ -84,6 +92,7 @@ class Scene(contextlib.ExitStack):
         }
         self.spec = {"networks": list(self.networks.values())}
         self.pods = {}
+        self.renews, self.leased, self.server = setup.get("renews", False), 0, None
         self.chosen = collections.defaultdict(set)  # network -> indexes of its parents so far
         with contextlib.ExitStack() as undo:
             undo.push(self)
@@ -115,9 +124,18 @@ class Scene(contextlib.ExitStack):
         self._write_configuration()
         dhcp = []
         if any(network.get("dhcp") for network in self.networks.values()):
-            self.node.serve(f"--interface={WIRE}", "--dhcp-range=10.8.0.100,10.8.0.150,1h")
+            self._serve()
             dhcp = ["netnsd-dhcp", "ipam-dhcp"]
         self.node.start_daemons("netnsd", MANAGERS[self.kind], *dhcp)
+
+    def _serve(self):
+        """If it renews, a pod asks every two seconds, and loses an address of the other range."""
+        if self.server:
+            self.server.stop()
+        hosts = LEASED[self.leased]
+        lan, store = (f"{s.ipv4(hosts[0])},{s.ipv4(hosts[-1])}" for s in SEGMENTS.values())
+        more = f"--interface={WIRE}", f"--dhcp-range={store},1h", *RENEWS * self.renews
+        self.server = self.node.serve(*more, addresses=lan)
 
     def _build_segments(self):
         """A redirect, which a host remembers, would make an older pod differ."""
@@ -164,7 +182,8 @@ class Scene(contextlib.ExitStack):
         for name in pod.networks:
             parent, network = self.parents[name], self.networks[name]
             mtu = mtu_of(pod.parameters) or mtu_of(network.get("parameters", {})) or 0
-            if not parent.is_plugged or self.is_misplaced(name) or mtu > parent.mtu:
+            is_cabled = parent.is_plugged and parent.has_carrier
+            if not is_cabled or self.is_misplaced(name) or mtu > parent.mtu:
                 return False
         return True
 
@@ -177,8 +196,15 @@ class Scene(contextlib.ExitStack):
             for number, network in enumerate(pod.networks, 1)
         )
 
+    def old_leases(self, pod):
+        """The pod's addresses that the DHCP server no longer gives."""
+        old = {s.ipv4(host) for s in SEGMENTS.values() for host in LEASED[1 - self.leased]}
+        links = links_of(pod.use.pod).values()
+        return sorted(old & {each["local"] for link in links for each in link["addr_info"]})
+
     def rows_of(self, pod):
-        return [row for row in self.node.rows() if row["ClaimUID"] == pod.use.claim.uid]
+        uids = {use.claim.uid for use in pod.uses}
+        return [row for row in self.node.rows() if row["ClaimUID"] in uids]
 
     def is_attached(self, pod):
         return all(
@@ -220,18 +246,34 @@ class Scene(contextlib.ExitStack):
             taken.append(name)
         return taken[-len(networks) :]
 
-    def launch(self, networks, parameters, deadline):
-        """Starts a pod. Tries again after a failure, as the kubelet does."""
-        pod, errors = Workload(networks, parameters), ["its devices are not offered"]
+    def _claim_devices(self, pod):
+        if not pod.has_claim_for_each:
+            return [Use(self.node, pod.devices, pod.parameters).book_shared()]
+        uses = []
+        for number, device in enumerate(pod.devices, 1):
+            use = Use(self.node, device, pod.parameters | {"podIfName": f"net{number}"})
+            uses.append(use)
+            use.claim.object["status"]["reservedFor"] = uses[0].claim.object["status"][
+                "reservedFor"
+            ]
+            use.book_shared()
+        return uses
+
+    def launch(self, like, deadline):
+        """Starts a pod like this one. Tries again after a failure, as the kubelet does."""
+        networks = like.networks
+        pod = Workload(networks, like.parameters, like.has_claim_for_each)
+        errors = ["its devices are not offered"]
 
         def has_started():
             pod.devices = self._free_devices(networks)
             if not pod.devices:
                 return False
-            pod.use = Use(self.node, pod.devices, parameters).book_shared()
+            pod.uses = self._claim_devices(pod)
             pod.use.pod = Pod(self.world.node, network=self.world.network)
             try:
-                pod.use.prepare()
+                for use in pod.uses:
+                    use.prepare()
                 pod.use.attach()
             except mprpc.Error as error:
                 errors.append(str(error))
@@ -250,7 +292,8 @@ class Scene(contextlib.ExitStack):
         def has_ended():
             try:
                 pod.use.detach()
-                pod.use.unprepare()
+                for use in pod.uses:
+                    use.unprepare()
             except mprpc.Error as error:
                 errors.append(str(error))
                 return False
@@ -259,7 +302,8 @@ class Scene(contextlib.ExitStack):
         with pod.use.pod:
             if not self.comes_true(has_ended, self.deadline()):
                 raise Difference(f"a pod in {pod.networks} does not end", {"end": errors[-1:]})
-        pod.use.claim.path.unlink()
+        for use in pod.uses:
+            use.claim.path.unlink()
 
     # --- events
 
@@ -301,10 +345,10 @@ class Scene(contextlib.ExitStack):
             and all(self.is_attached(pod) for pod in self.pods.values() if self.can_start(pod))
         )
 
-    def do_start(self, pod, networks, parameters=None):
-        wanted = Workload(networks, parameters or {})
+    def do_start(self, pod, networks, parameters=None, claims="one"):
+        wanted = Workload(networks, parameters or {}, claims == "each")
         if pod not in self.pods and len(self.pods) < MAX_PODS and self.can_start(wanted):
-            self.pods[pod] = self.launch(networks, wanted.parameters, self.deadline())
+            self.pods[pod] = self.launch(wanted, self.deadline())
             self.pods[pod].foreign = ForeignObjects(self.pods[pod].use.pod)
 
     def do_end(self, pod):
@@ -330,6 +374,15 @@ class Scene(contextlib.ExitStack):
     def do_addresses(self, parent, addresses):
         self.parents[parent].set_addresses(addresses)
 
+    def do_leases(self):
+        if self.server and self.renews:
+            self.leased = 1 - self.leased
+            self._serve()
+
+    def do_carrier(self, parent, present):
+        if self.parents[parent].is_plugged:
+            self.parents[parent].set_carrier(present)
+
     def do_mtu(self, parent, mtu):
         self.parents[parent].set_mtu(mtu)
 
@@ -345,7 +398,7 @@ class Scene(contextlib.ExitStack):
         first.rename(names[1])
 
     def do_unplug(self, parent):
-        if self.parents[parent].is_plugged:
+        if self.parents[parent].is_plugged and self.parents[parent].has_carrier:
             self.parents[parent].unplug()
 
     def do_plug(self, parent):
