@@ -36,10 +36,11 @@ def twenty_rules():
     return {"ingress": rules("from"), "egress": rules("to")}
 
 
+GUARDED = "20 rules and antiSpoofing"
 FILTERS = {
     "none": {},
     "20 rules": twenty_rules(),
-    "20 rules and antiSpoofing": twenty_rules() | {"antiSpoofing": True},
+    GUARDED: twenty_rules() | {"antiSpoofing": True},
     "1,000 blocks": {"ingress": [{"from": blocks(1000)}]},
     "10,000 blocks": {"ingress": [{"from": blocks(10000)}]},
 }
@@ -103,7 +104,7 @@ def gigabits(netns, peer):
 
 
 def filters(report, chosen):
-    released = f"none, {releases.LAST}"
+    released = {name: f"{name}, {releases.LAST}" for name in ("none", GUARDED)}
     times, rates = defaultdict(list), defaultdict(list)
     with contextlib.ExitStack() as stack:
         peer = stack.enter_context(nsfd.Netns())
@@ -112,7 +113,10 @@ def filters(report, chosen):
         peer.ip(f"address add {PEER}/24 dev wire")
         peer.ip("link set wire up")
         old_build = releases.last().build
-        nodes = {released: stack.enter_context(node_with({}, chosen.dir, old_build))}
+        nodes = {
+            old: stack.enter_context(node_with(FILTERS[name], chosen.dir, old_build))
+            for name, old in released.items()
+        }
         nodes |= {n: stack.enter_context(node_with(f, chosen.dir)) for n, f in FILTERS.items()}
         for _ in range(min(chosen.reps, 40)):
             for name, node in nodes.items():
@@ -121,7 +125,7 @@ def filters(report, chosen):
                     if name == "none" or "rules" in name:
                         rates[name].append(gigabits(netns, peer))
         memory = [[name, Sample(nodes[name].pids()["netnsd"]).anonymous] for name in nodes]
-    beside = {released: None, "none": released}
+    beside = dict.fromkeys(released.values()) | released
     rows = [(name, values, beside.get(name, "none")) for name, values in times.items()]
     report.latencies("filters", "RunPodSandbox of a macvlan with an address, by its filter", rows)
     rows = [[n, median(v), median(v) / median(rates["none"])] for n, v in rates.items()]
