@@ -160,6 +160,7 @@ class Running:
         self.root.chmod(0o755)  # statd is another user
         self.plane = controlplane.Cluster(servers.built_versions()[0])
         self.plane.start()
+        self.plane.apply(procs_module.ROOT / "k8s/all-pods.yaml")  # the last release lists pods as itself
         return self
 
     def __exit__(self, *_):

@@ -6,7 +6,6 @@ import os
 import socket
 import threading
 import time
-import types
 from collections import defaultdict
 
 import netclaim as nc
@@ -73,7 +72,7 @@ def running_pod(node):
 
 
 def socket_in(netns):
-    with open(netns, "rb") as inside, nsfd.Netns.entered(types.SimpleNamespace(fd=inside.fileno())):
+    with nsfd.entered(netns):
         return socket.socket()
 
 
