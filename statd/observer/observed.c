@@ -67,9 +67,12 @@ const char *observed_pod_id(const struct alloc_row *row, const char *key)
 	return row->sandbox_id ? row->sandbox_id : key;
 }
 
-/* Multiples of the golden ratio are spread evenly over the interval, however many there are. */
+/* Multiples of the golden ratio are spread evenly over the interval, however many there are. They count from now, so the
+ * first look at a single pod does not follow its attach at once. */
 static struct observed_pod *pod_get(struct statd *s, const char *id)
 {
+	const uint64_t interval_ms = watch_interval_ms(s);
+	const unsigned phase_now = (unsigned)(now_ms() % interval_ms * N_PHASES / interval_ms);
 	struct observed_pod *pod = HASH_GET(s->watch.pods, id);
 
 	if (pod)
@@ -77,7 +80,9 @@ static struct observed_pod *pod_get(struct statd *s, const char *id)
 	pod = xcalloc(1, sizeof(*pod) + strlen(id) + 1);
 	*pod = (struct observed_pod){.s = s,
 		.alarm.run = s->watch.on_alarm,
-		.phase = ++s->watch.n_added * 40503u % 65536 * N_PHASES / 65536,
+		.phase = (phase_now + 1 +
+				 ++s->watch.n_added * 40503u % 65536 * N_PHASES / 65536) %
+			 N_PHASES,
 		.socket_fd = -1};
 	memcpy(pod->id, id, strlen(id) + 1);
 	HASH_ADD_STR(s->watch.pods, id, pod);

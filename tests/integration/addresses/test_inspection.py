@@ -43,7 +43,7 @@ def test_healthy_link_is_announced_once_more(node, world):
 
 
 def test_late_conflict_is_reported_while_it_lasts(node, world):
-    node.start_networks(NETWORK)
+    node.start_networks(NETWORK, statd=("--watch-interval", "3"))
     with node.use("lan-0") as use:
         with SlowHost(world, OWN, 0.15):
             wait_for(lambda: kinds(node) == ["address-conflict"], 20, "the conflict")
