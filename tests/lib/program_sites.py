@@ -39,6 +39,8 @@ def lan_addresses(number):
 class Site(contextlib.ExitStack):
     """All pods of a site are on one network."""
 
+    is_for_routers = False  # netclaim lets a pod forward only if its network says so
+
     def __init__(self, procs, world):
         super().__init__()
         self.procs, self.world = procs, world
@@ -117,10 +119,12 @@ class NetclaimSite(Site):
     def attach_macvlan(self, routing, _lan):
         ipv6 = {"subnet": LAN_SUBNETS[1], "rangeStart": lan_addresses(0)[1]}
         network = NETWORK | {"ranges": [ipv6]}
+        interface = {"forwarding": True} if self.is_for_routers else {}
         if routing == PREFERRED:
-            ipv6["gateway"] = ROUTER[1]
-            preferred = {"interface": {"defaultRoute": "Preferred"}}
-            network |= {"gateway": ROUTER[0], "parameters": preferred}
+            network["gateway"], ipv6["gateway"] = ROUTER
+            interface["defaultRoute"] = "Preferred"
+        if interface:
+            network["parameters"] = {"interface": interface}
         return self._attach(network)
 
     def bridge_pod(self):

@@ -94,6 +94,7 @@ def test_wireguard_of_the_kernel_as_client(site, routing, far_end):
 
 @second_tier
 def test_wg_quick_as_gateway_of_the_lan(site, routing, far_end):
+    site.is_for_routers = True
     world, pod = site.world, site.pod(routing)
     start_wireguard_client(site, far_end, pod, GATEWAY)
     world.host.ip(f"route add {WEB_SITE} via {pod.lan[0]}")
