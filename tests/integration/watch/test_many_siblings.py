@@ -20,7 +20,7 @@ def test_siblings_get_few_probes_and_rivals_are_found(node):
     uses = node.run_pods(*[lan] * PODS)
 
     with Tap(uses[0].pod, "net1") as sibling, Tap(lan.host, LINK) as host:
-        wait_for(lambda: host.probes() >= PODS, 30, "a probe for each pod")
+        wait_for(lambda: host.probes() >= 2 * PODS, 30, "two probes for each pod")
         assert sibling.probes() < 0.7 * host.probes()
     assert node.problems() == {}
 
