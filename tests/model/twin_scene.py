@@ -30,7 +30,7 @@ MAX_PODS = 2
 IDLE_SECONDS = 0.3  # without a message, after which an interruption is no longer expected
 BROKEN = {"lost", "failed"}  # kinds of problems
 LEASED = (range(100, 126), range(126, 151))  # the host numbers that the DHCP server may have
-RENEWS = ("--dhcp-authoritative", "--dhcp-option=58,2", "--dhcp-option=59,600")
+RENEWS = ("--dhcp-authoritative", "--dhcp-option=58,3", "--dhcp-option=59,600")
 
 
 class Difference(Exception):
@@ -129,7 +129,7 @@ class Scene(contextlib.ExitStack):
         self.node.start_daemons("netnsd", MANAGERS[self.kind], *dhcp)
 
     def _serve(self):
-        """If it renews, a pod asks every two seconds, and loses an address of the other range."""
+        """If it renews, a pod asks every three seconds, and loses an address of the other range."""
         if self.server:
             self.server.stop()
         hosts = LEASED[self.leased]
