@@ -230,6 +230,8 @@ class Chooser:
             values = parameters_of(SEGMENTS[networks[0]], has_ipv6)
         for path in self.random.sample(list(values), self.random.choice([0, 0, 1, 2, 3])):
             set_field(parameters, path, self.random.choice(values[path]))
+        if "neighbors" in parameters:  # only a network may make its pods a proxy
+            parameters["neighbors"] = [n for n in parameters["neighbors"] if "proxy" not in n]
         event = {"do": "start", "pod": next(self.pod_names), "networks": networks}
         if len(networks) > 1 and self.random.random() < 0.6:
             event["claims"] = "each"
