@@ -39,7 +39,7 @@ struct inspection {
 	bool is_of_change; /* a change of the link has started it, and it has no verdict yet */
 	bool is_pending;   /* the last verdict waits for a confirmation */
 	bool takes_turn;
-	bool is_suspect;    /* the link may be the only one that is cut off */
+	bool is_suspect;    /* it may be cut off alone, so only an answer to itself counts */
 	bool has_warned;    /* the other links of its network know of the silence */
 	uint64_t pause_ms;  /* before a repetition */
 	uint64_t began_ms;  /* this round */
@@ -626,7 +626,8 @@ static void end_round(
 	end_order(k, found, NULL);
 	if (!k->is_pending)
 		end_change(k);
-	k->is_suspect = k->answers.is_cut_off_alone;
+	k->is_suspect = routers->result != CHECK_GOOD &&
+			(k->is_suspect || k->answers.has_asked_in_vain);
 	k->is_new = k->takes_turn = k->probes = false;
 	if (has_problem(k, row)) {
 		repeat_later(k);

@@ -134,8 +134,7 @@ static void share_result(struct probe_order *order, const struct question *q)
 		return;
 	drop_ended_links(order->port->s, &news->silent);
 	hop_news_add(news, asker_of(order, q), answers ? q->dialog.mac : NULL, now_ms());
-	if (!answers && q->role == ROLE_HOP && news->silent.n < SILENT_LINKS)
-		order->result.is_cut_off_alone = true;
+	order->result.has_asked_in_vain |= !answers && q->role == ROLE_HOP;
 }
 
 static void take_shared_result(const struct probe_order *order, struct question *q)

@@ -44,8 +44,8 @@ struct probe_result {
 	struct strlist heard_by_others; /* silent hops that have lately answered another link */
 	struct rec_bool answers_node;
 	bool has_broadcast; /* a question for an IPv4 address, from the link's own address */
-	bool is_cut_off_alone; /* a hop is silent for this link, and not known to be silent for all */
-	bool has_failed;       /* netnsd could not ask, so nothing else is set */
+	bool has_asked_in_vain; /* a hop has not answered this link's own question */
+	bool has_failed;        /* netnsd could not ask, so nothing else is set */
 };
 void probe_result_fini(struct probe_result *result);
 

@@ -40,13 +40,15 @@ def test_idle_pods_take_turns(node):
     assert first[-1].time - first[0].time > PODS - 1, "one question in an interval"
 
 
-@pytest.mark.parametrize("n_filtered", [1, PODS - 1])
-def test_only_the_filtered_pods_are_reported(node, n_filtered):
-    """The silence of three pods counts for all, unless a pod still has an answer."""
+@pytest.mark.parametrize("steps", [[1], [3, 4]], ids=["one", "three-and-one"])
+def test_only_the_filtered_pods_are_reported(node, steps):
+    """The silence of three pods counts for all, unless a pod still has an answer. That answer must
+    not count for a fourth pod that has asked in vain."""
     lan = start(node, 1)
-    drop_frames_of(lan, lan.uses[:n_filtered])
-    assert lan.reached() == [n >= n_filtered for n in range(PODS)]
-    node.wait_problems({f"lan-{n}": ["router-silent"] for n in range(n_filtered)}, 90)
+    for n_filtered in steps:
+        drop_frames_of(lan, lan.uses[:n_filtered])
+        assert lan.reached() == [n >= n_filtered for n in range(PODS)]
+        node.wait_problems({f"lan-{n}": ["router-silent"] for n in range(n_filtered)}, 40)
     assert not [line for line in node.logged("warn") if f"lan-{PODS - 1}" in line]
 
     lan.world.peer.run("nft", "delete table netdev port")
