@@ -1281,7 +1281,8 @@ _interfaceSysctlIPv4_ (map of up to 128)
 	addresses are of IPv4, and _autoconf_ if one is of IPv6. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must
 	have no default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_
 	and _accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
-	With _sourceRouting_ it sets _arp\_ignore_ and _arp\_announce_.
+	With _sourceRouting_ it sets _arp\_ignore_ and _arp\_announce_. If the pod has another interface on the same LAN, it sets
+	those two and _rp\_filter_.
 
 _interfaceSysctlIPv6_ (map of up to 128)
 	Sysctls below _net.ipv6.conf.INTERFACE_, such as _accept\_ra_, each with a text or a whole number.
@@ -1609,10 +1610,12 @@ _forwarding_ (boolean)
 	_forwarding_ of IPv4 and IPv6. The default is _false_.
 
 _arpIgnore_ (integer, 0 to 8)
-	Short for the sysctl _arp\_ignore_. By default only _sourceRouting_ changes it.
+	Short for the sysctl _arp\_ignore_. By default only _sourceRouting_ and a second interface on the same
+	LAN change it.
 
 _arpAnnounce_ (integer, 0 to 2)
-	Short for the sysctl _arp\_announce_. By default only _sourceRouting_ changes it.
+	Short for the sysctl _arp\_announce_. By default only _sourceRouting_ and a second interface on the same
+	LAN change it.
 
 ; end list
 

@@ -267,12 +267,12 @@ PARAMETERS_OF(interface_fields){
 		MOVED_TO("interfaceSysctlIPv4.forwarding", "interfaceSysctlIPv6.forwarding")),
 	OF_LINK(NULL,
 		REC_INT(struct interface_options, arp_ignore, "arpIgnore", REC_OPTIONAL, 0, 8,
-			"Short for the sysctl `arp_ignore`. By default only `sourceRouting` changes it."),
+			"Short for the sysctl `arp_ignore`. By default only `sourceRouting` and a second interface on the same LAN change it."),
 		MOVED_TO("interfaceSysctlIPv4.arp_ignore")),
 	OF_LINK(NULL,
 		REC_INT(struct interface_options, arp_announce, "arpAnnounce", REC_OPTIONAL, 0,
 			2,
-			"Short for the sysctl `arp_announce`. By default only `sourceRouting` changes it."),
+			"Short for the sysctl `arp_announce`. By default only `sourceRouting` and a second interface on the same LAN change it."),
 		MOVED_TO("interfaceSysctlIPv4.arp_announce")),
 };
 

@@ -84,6 +84,13 @@ static void add_router_defaults(struct netns_sysctl *to, const struct device_con
 	add_default(to, c, SYSCTL_IPV6, "router_solicitation_interval", "1");
 }
 
+/* By default a link also answers and asks with the addresses of the pod's other links. */
+static void add_own_arp(struct netns_sysctl *to, const struct device_config *c)
+{
+	add_default(to, c, SYSCTL_IPV4, "arp_ignore", "1");
+	add_default(to, c, SYSCTL_IPV4, "arp_announce", "2");
+}
+
 static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 {
 	if (config_interface(c)->addressing.v == ADDRESSING_UNNUMBERED ||
@@ -92,11 +99,8 @@ static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 	if (!config_has_addresses(c))
 		return;
 	add_default(to, c, SYSCTL_IPV4, "arp_notify", "1");
-	if (config_routes_by_source(c)) {
-		/* each link of a subnet answers and asks with its own addresses only */
-		add_default(to, c, SYSCTL_IPV4, "arp_ignore", "1");
-		add_default(to, c, SYSCTL_IPV4, "arp_announce", "2");
-	}
+	if (config_routes_by_source(c))
+		add_own_arp(to, c);
 	/* the strict filter would drop multicasts, because the main table leads to their senders by eth0 */
 	if (config_interface(c)->source_routing_only.v)
 		add_default(to, c, SYSCTL_IPV4, "rp_filter", "2");
@@ -163,4 +167,47 @@ void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, last, false);
 	else if (link_needs_ipv6(c))
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
+}
+
+static bool have_common_subnet(const struct device_config *a, const struct device_config *b)
+{
+	LIST_FOR_EACH (const struct address_option, of_a, &config_interface(a)->addresses)
+		LIST_FOR_EACH (
+			const struct address_option, of_b, &config_interface(b)->addresses)
+			if (ip_prefix_has(&of_a->address->prefix, &of_b->address->prefix) ||
+				ip_prefix_has(&of_b->address->prefix, &of_a->address->prefix))
+				return true;
+	return false;
+}
+
+static bool are_on_one_lan(const struct alloc_row *a, const struct alloc_row *b)
+{
+	cleanup_free char *of_a = device_parent_name(a->prepared),
+			  *of_b = device_parent_name(b->prepared);
+
+	return (a->logical_pool && str_equal(a->logical_pool, b->logical_pool)) ||
+	       (of_a && str_equal(of_a, of_b) && a->config->vlan.v == b->config->vlan.v &&
+		       alloc_row_host_vlan(a) == alloc_row_host_vlan(b)) ||
+	       have_common_subnet(a->config, b->config);
+}
+
+static bool speaks_arp(const struct alloc_row *row)
+{
+	return row->config && row->prepared && config_has_addresses(row->config) &&
+	       link_is_wired(row);
+}
+
+/* Other links keep the kernel's default, with which they also answer for a virtual address on the loopback. */
+void link_sysctls_beside_siblings(
+	const struct tables *tables, const struct alloc_row *row, struct netns_sysctl *to)
+{
+	if (!*row->pod_uid || !speaks_arp(row) || config_routes_by_source(row->config))
+		return;
+	FOR_EACH_ALLOC_ROW_WITH (other, tables, ALLOC_BY_POD, row->pod_uid)
+		if (other != row && speaks_arp(other) && are_on_one_lan(row, other)) {
+			add_own_arp(to, row->config);
+			/* with `plain`, the way back to the LAN is by the first of them */
+			add_default(to, row->config, SYSCTL_IPV4, "rp_filter", "2");
+			return;
+		}
 }

@@ -5,6 +5,7 @@
  * not inherit from the node. */
 
 #include "common/wire/api_netns.h"
+#include "statd/tables/schema.h"
 
 /* Whether the claim gives the link addresses of IPv6, or may do so. */
 bool link_needs_ipv6(const struct device_config *c);
@@ -18,3 +19,6 @@ bool link_refuses_autoconf(const struct device_config *config);
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
  * texts are borrowed. */
 void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret);
+/* Appends those that the link needs if its pod has another one on the same LAN. The row is one of the tables. */
+void link_sysctls_beside_siblings(
+	const struct tables *tables, const struct alloc_row *row, struct netns_sysctl *to);

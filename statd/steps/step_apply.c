@@ -196,15 +196,20 @@ static void list_sysctls(
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool is_new = a->stage == LINK_DOWN;
+	bool has_reset = false;
 
 	if (!is_new && (a->stage != LINK_IN_USE || a->due & DUE(STEP_UPDATE) ||
 			       !row_needs_attach(row)))
 		return;
-	for (size_t i = 0; row->change && i < row->change->sysctls.n; i++)
+	for (size_t i = 0; row->change && i < row->change->sysctls.n; i++) {
+		has_reset |= !row->change->sysctls.v[i].value;
 		if (!is_new || !row->change->sysctls.v[i].value)
 			LIST_ADD(&to->settings, row->change->sysctls.v[i]);
+	}
 	if (is_new)
 		link_sysctls(row, to);
+	if (is_new || has_reset)
+		link_sysctls_beside_siblings(&g->s->tables, row, to);
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &to->settings)
 		if (str_equal(setting->leaf, "forwarding") &&
 			pod_stops_ipv6_forwarding(&g->s->tables, row))
