@@ -32,6 +32,7 @@ from world import add_pod_network
 
 SLOT_SECONDS, JITTER_SECONDS = 0.1, 0.02  # three slots are more than a daemon rests before a trim
 REST_SECONDS = 1
+IDLE_SECONDS, IDLE_NS = 2, 120e6  # a node that computes less in that time only watches its pods
 PER_ADAPTER = 125
 CALLS = ("prepare", "RunPodSandbox", "StopPodSandbox", "unprepare")
 # Their times gather at two or three ticks of the timer, between which a median jumps.
@@ -203,8 +204,10 @@ def restart(node, pods, claim):
     took = time.monotonic_ns() - began
     descriptors = f"/proc/{node.daemons['statd'].pid}/fd"
     procs.wait_for(lambda: len(os.listdir(descriptors)) > len(pods), 60, "all namespaces")
-    time.sleep(REST_SECONDS)
-    spent = cpu_of_all(node)
+    before, spent = None, cpu_of_all(node)
+    while before is None or spent - before > IDLE_NS:  # the running pods have their turns slowly
+        time.sleep(IDLE_SECONDS)
+        before, spent = spent, cpu_of_all(node)
     assert sum(row["State"] == "attached" for row in node.rows()) == len(pods) + 1
     plugin.event(nri_wire.STOP, pod)
     claim.unprepare()
