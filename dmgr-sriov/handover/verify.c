@@ -53,9 +53,7 @@ static int is_lost(struct device_verdict *ret, bool is_back, char *why)
 	struct port_state port = {};
 	int rc;
 
-	if (d->alloc->by_cni.v || vf_state_is_physical(state))
-		return 0;
-	if (!port_watch_runs(s, state->addr) && target_open(s, d, &t, err) == 0)
+	if (port_watch_is_missing(s, d) && target_open(s, d, &t, err) == 0)
 		port_watch_start(s, d, &t.vf);
 	rc = port_watch_compare(s, state->addr, link_mac, d->reads_anew, &port, err);
 	if (rc == 0)

@@ -10,8 +10,8 @@
 
 #include <string.h>
 #include <strings.h>
-#include <utlist.h>
 
+#include "common/base/hash.h"
 #include "dmgr-sriov/port/port.h"
 #include "dmgr-sriov/port/port_mac.h"
 #include "dmgr-sriov/state/held.h"
@@ -20,7 +20,7 @@
 	15000 /* with the default interval, a silent change is found within two minutes */
 
 struct port_watch {
-	struct port_watch *next;
+	UT_hash_handle hh;
 	char addr[PCI_ADDR_SIZE], pf_addr[PCI_ADDR_SIZE], pf_driver[PCI_TEXT_SIZE];
 	unsigned id;
 	/* the claim */
@@ -36,27 +36,28 @@ struct port_watch {
 	char *difference; /* from the claim, also if the pod has caused it; NULL: none */
 };
 
-static struct port_watch *find_port_watch(const struct sriov *s, const char *addr)
+static bool claims_port(const struct manager_device *d)
 {
-	struct port_watch *w = s->port_watches;
+	const struct port_wish wish = port_wish_of(d->alloc);
 
-	while (w && strcmp(w->addr, addr) != 0)
-		w = w->next;
-	return w;
+	return !wish.by_cni && !vf_state_is_physical(d->state) &&
+	       (wish.has_vlan || wish.has_numbers || port_mac_wanted(d->alloc, d->state));
 }
 
-bool port_watch_runs(const struct sriov *s, const char *addr)
+bool port_watch_is_missing(const struct sriov *s, const struct manager_device *d)
 {
-	return find_port_watch(s, addr) != NULL;
+	const struct vf_state *state = d->state;
+
+	return claims_port(d) && !HASH_GET(s->port_watches, state->addr);
 }
 
 void port_watch_stop(struct sriov *s, const char *addr)
 {
-	struct port_watch *w = find_port_watch(s, addr);
+	struct port_watch *w = HASH_GET(s->port_watches, addr);
 
 	if (!w)
 		return;
-	LL_DELETE(s->port_watches, w);
+	HASH_DEL(s->port_watches, w);
 	free(w->difference);
 	free(w);
 }
@@ -74,7 +75,7 @@ void port_watch_start(struct sriov *s, const struct manager_device *d, const str
 	struct port_watch *w;
 
 	port_watch_stop(s, state->addr);
-	if (d->alloc->by_cni.v || vf_state_is_physical(state))
+	if (!claims_port(d))
 		return;
 	w = NEW(struct port_watch, .id = vf->id, .wish = port_wish_of(d->alloc),
 		.is_mac_claimed = config_mac(d->alloc->config) != NULL,
@@ -85,15 +86,10 @@ void port_watch_start(struct sriov *s, const struct manager_device *d, const str
 	(void)snprintf(w->mac, sizeof(w->mac), "%s", mac ? mac : "");
 	w->is_locked = mac && (state->bound || !state->link || !state->link->mac ||
 				      strcasecmp(mac, state->link->mac) != 0);
-	LL_PREPEND(s->port_watches, w);
+	HASH_ADD_STR(s->port_watches, addr, w);
 }
 
 /* --- comparing ---------------------------------------------------------------------------- */
-
-static bool claims_port(const struct port_watch *w)
-{
-	return w->wish.has_vlan || w->wish.has_numbers || *w->mac;
-}
 
 static bool has_other_mac(const struct port_watch *w)
 {
@@ -161,7 +157,7 @@ static bool take_reading(struct port_watch *w, const struct vf_port_list *ports)
 	const int rc = nl_vf_list(&s->host.nl, pf_name, &ports, err);
 	char name[PCI_ADDR_SIZE];
 
-	for (struct port_watch *w = s->port_watches; rc == 0 && w; w = w->next) {
+	for (struct port_watch *w = s->port_watches; rc == 0 && w; w = w->hh.next) {
 		if (strcmp(w->pf_addr, pf_addr) != 0 || !take_reading(w, &ports) ||
 			strcmp(w->addr, asking) == 0)
 			continue;
@@ -177,9 +173,8 @@ void port_watch_see_pf(struct sriov *s, const struct seen_pf *pf)
 	char name[IFNAMSIZ];
 	struct err ignored;
 
-	for (const struct port_watch *w = s->port_watches; w; w = w->next)
-		if (strcmp(w->pf_addr, pf->addr) == 0 && claims_port(w) &&
-			held_by_claim(s, w->addr)) {
+	for (const struct port_watch *w = s->port_watches; w; w = w->hh.next)
+		if (strcmp(w->pf_addr, pf->addr) == 0 && held_by_claim(s, w->addr)) {
 			if (pci_look(s->sys_fd, pf->addr, name) == PCI_PF && *name)
 				(void)read_ports(s, pf->addr, name, "", &ignored);
 			return;
@@ -207,10 +202,10 @@ static bool is_seen_well(const struct port_watch *w, const char *link_mac)
 int port_watch_compare(struct sriov *s, const char *addr, const char *link_mac, bool reads_anew,
 	struct port_state *ret, struct err *err)
 {
-	struct port_watch *w = find_port_watch(s, addr);
+	struct port_watch *w = HASH_GET(s->port_watches, addr);
 	int rc = 0;
 
-	if (!w || !claims_port(w))
+	if (!w)
 		return 1;
 	if (reads_anew || !is_seen_well(w, link_mac))
 		rc = read_port_anew(s, w, err);
@@ -232,7 +227,7 @@ int port_watch_compare(struct sriov *s, const char *addr, const char *link_mac, 
 int port_watch_mend(struct sriov *s, const struct manager_device *d, const struct pci_vf *vf,
 	const char *link_mac, struct port_state *ret, struct err *err)
 {
-	struct port_watch *w = find_port_watch(s, vf->addr);
+	struct port_watch *w = HASH_GET(s->port_watches, vf->addr);
 	const int rc = port_watch_compare(s, vf->addr, link_mac, true, ret, err);
 
 	if (rc != 0 || !w || !ret->difference)

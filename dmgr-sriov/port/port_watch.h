@@ -8,7 +8,8 @@
 
 /* Saves what the claim has set at the function's port, in place of what an earlier claim had. */
 void port_watch_start(struct sriov *s, const struct manager_device *d, const struct pci_vf *vf);
-bool port_watch_runs(const struct sriov *s, const char *addr);
+/* Whether the claim has set something of the port, and that is not watched yet. */
+bool port_watch_is_missing(const struct sriov *s, const struct manager_device *d);
 void port_watch_stop(struct sriov *s, const char *addr);
 void port_watch_fini(struct sriov *s);
 
