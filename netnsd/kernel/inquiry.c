@@ -169,7 +169,7 @@ void inquiry_reap(void)
 [[nodiscard]] static int read_answer(
 	int fd, const struct rec_desc *desc, void *result, struct err *err)
 {
-	cleanup_free char *answer = xcalloc(1, MAX_ANSWER + 1);
+	cleanup_free char *answer = allocated(malloc(MAX_ANSWER + 1));
 	const ssize_t n = recv(fd, answer, MAX_ANSWER, MSG_DONTWAIT);
 	char *body = answer + sizeof(struct outcome);
 	cleanup_mp_doc struct mp_doc doc = {};
@@ -178,6 +178,7 @@ void inquiry_reap(void)
 
 	if (n <= (ssize_t)sizeof(outcome))
 		return err_set(err, ERR_INTERNAL, "the child in the namespace died");
+	answer[n] = '\0';
 	size = (size_t)n - sizeof(outcome);
 	memcpy(&outcome, answer, sizeof(outcome));
 	if (outcome.kind > ERR_NONE && outcome.kind < ERR_KIND_MAX) {

@@ -43,17 +43,13 @@
 
 /* --- messages ----------------------------------------------------------------------------- */
 
-/* libmnl before 1.0.5 leaves the padding of attributes as it is, and the digest covers that. */
-static char *batch_end(struct nft *nft)
-{
-	buf_reserve(&nft->batch, MESSAGE_MAX);
-	return memset(nft->batch.data + nft->batch.len, 0, MESSAGE_MAX);
-}
+/* The message that is being built. It is all zero between two, because libmnl before 1.0.5 leaves the padding of attributes as it
+ * is, and the digest covers that. A child pays for each page that it touches, so only what was used is cleared. */
+alignas(struct nlmsghdr) static char draft[MESSAGE_MAX];
 
 static struct nlmsghdr *message_begin(struct nft *nft, uint16_t type, uint16_t flags)
 {
-	return nftnl_nlmsg_build_hdr(
-		batch_end(nft), type, nft->family, flags, ++nft->n_messages);
+	return nftnl_nlmsg_build_hdr(draft, type, nft->family, flags, ++nft->n_messages);
 }
 
 static void message_end(struct nft *nft, const struct nlmsghdr *message)
@@ -69,7 +65,8 @@ static void message_end(struct nft *nft, const struct nlmsghdr *message)
 		nft->digest = siphash24((const uint8_t *)key, message + 1,
 			message->nlmsg_len - sizeof(*message));
 	nft->last = nft->batch.len;
-	nft->batch.len += message->nlmsg_len;
+	buf_put(&nft->batch, message, message->nlmsg_len);
+	memset(draft, 0, message->nlmsg_len);
 }
 
 [[nodiscard]] static int refuse(int sys, struct err *err)
@@ -203,7 +200,7 @@ static void delete_rules(struct nft *nft)
 
 static void begin_batch(struct nft *nft)
 {
-	message_end(nft, nftnl_batch_begin(batch_end(nft), ++nft->n_messages));
+	message_end(nft, nftnl_batch_begin(draft, ++nft->n_messages));
 }
 
 void nft_begin(struct nft *nft, bool keeps_sets)
@@ -253,7 +250,7 @@ static int send_batch(struct nft *nft)
 	union answer answer;
 
 	last->nlmsg_flags |= NLM_F_ACK;
-	message_end(nft, nftnl_batch_end(batch_end(nft), ++nft->n_messages));
+	message_end(nft, nftnl_batch_end(draft, ++nft->n_messages));
 	return exchange(nft, &answer.head);
 }
 
