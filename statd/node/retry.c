@@ -30,15 +30,18 @@ static void arm(struct retries *all)
 		(void)uv_timer_start(&all->timer, on_timer, due_ms > now ? due_ms - now : 0, 0);
 }
 
-/* Searches from the end, where a new time usually belongs. */
+/* Searches from both ends: a new time is usually the next one, or the last. */
 static void insert(struct retries *all, struct retry *retry, uint64_t due_ms)
 {
-	struct retry *before = all->waiting ? all->waiting->prev : NULL;
+	struct retry *before = all->waiting ? all->waiting->prev : NULL, *after = all->waiting;
 
 	if (all->is_stopped && !retry->is_of_a_job)
 		due_ms = NEVER;
-	while (before && before->due_ms > due_ms)
+	for (; before && before->due_ms > due_ms; after = after->next) {
+		if (after->due_ms > due_ms)
+			before = after;
 		before = before == all->waiting ? NULL : before->prev;
+	}
 	retry->due_ms = due_ms;
 	retry->is_waiting = true;
 	DL_APPEND_ELEM(all->waiting, before, retry);

@@ -12,7 +12,8 @@
 
 #define MAX_OBSERVATIONS 16 /* at the same time: each is a process */
 #define REREAD_MS        5000
-#define RESUME_MS        1 /* between two links */
+#define RESUME_MS                                                                              \
+	4 /* between two links: netnsd needs half of that for their tables, and a new pod waits for it */
 
 static void run_pod(struct observed_pod *pod);
 
@@ -470,7 +471,7 @@ void observer_see_tables_set(struct goal *g, struct allocation *a)
 void observer_resume(struct statd *s, const char *key)
 {
 	s->watch.resumed_ms = MAX(s->watch.resumed_ms + RESUME_MS,
-		now_ms() + RESUME_MS * table_count(s->tables.allocations) / 2);
+		now_ms() + RESUME_MS * table_count(s->tables.allocations) / 4);
 	if (!s->stopping)
 		observed_link_at(observed_link_get(s, key), AT_RESUME, s->watch.resumed_ms);
 }
