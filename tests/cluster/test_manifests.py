@@ -340,6 +340,8 @@ def test_rights(account):
                     found.add((group, resource, verb, name))
     # a permission for all names includes this name
     expected = {(*right[:3], name) for right in rights_of_manifest() for name in {right[3], right[3] or DRIVER}}
+    if server.minor < 36:  # all-pods.yaml
+        expected |= {("", "pods", "list", name) for name in ("", DRIVER)}
     assert found == expected
     assert not may(server, account.tokens[0], "resource.k8s.io", "resourceclaims/driver", "associated-node:patch", "other")
 

@@ -558,6 +558,8 @@ def test_restart_restores_without_the_manager_being_asked(setting, cluster, new_
     for call in netclaim.calls(mark):
         key = (call.verb, call.resource)
         counts[key] = counts.get(key, 0) + 1
+    if new_boot and cluster.minor < 36:  # it refuses the list as the node, so statd asks again in its own name
+        claims_read = claims_read | {("list", "pods"): 2}
     if "within 10.0 s" not in setting.statd.log:  # a server with other work may let a call wait, which is repeated then
         assert counts == {("get", "/version"): 1, ("get", "nodes"): 1, ("list", "ciliumnetworkdrivernodeconfigs"): 1,
                           ("list", "resourceslices"): 1, **claims_read}
