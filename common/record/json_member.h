@@ -5,6 +5,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "common/base/util.h"
+
 /* A string member of an unchecked object; "" if it is missing or of another type. */
 static inline const char *text_at(const json_t *object, const char *name)
 {
@@ -53,4 +55,14 @@ static inline const json_t *json_find_by(
 static inline json_t *json_at(const json_t *object, const char *outer, const char *inner)
 {
 	return json_object_get(json_object_get(object, outer), inner);
+}
+
+/* A new array with these strings. */
+static inline json_t *json_of_strings(const struct strlist *strings)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < strings->n; i++)
+		(void)json_array_append_new(list, json_string(strings->v[i]));
+	return list;
 }

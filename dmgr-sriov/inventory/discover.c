@@ -16,6 +16,7 @@
 #include "common/manager/inventory/device_list.h"
 #include "common/record/check.h"
 #include "common/netdev/sysfs/sysfs.h"
+#include "common/record/json_member.h"
 #include "dmgr-sriov/inventory/link_names.h"
 #include "dmgr-sriov/inventory/link_table.h"
 #include "dmgr-sriov/inventory/nics.h"
@@ -168,17 +169,12 @@ static void open_function(const struct offering *o, const struct pci_vf *vf, str
 static void put_names(json_t *alternatives, const char *attribute, const struct strlist *names, const char *mac)
 {
 	cleanup_strlist struct strlist readable = {};
-	json_t *list;
 
 	link_names_copy(&readable, names);
 	if (mac && *mac)
 		strlist_add(&readable, mac);
-	if (readable.n) {
-		list = json_array();
-		for (size_t i = 0; i < readable.n; i++)
-			(void)json_array_append_new(list, json_string(readable.v[i]));
-		(void)json_object_set_new(alternatives, attribute, list);
-	}
+	if (readable.n)
+		(void)json_object_set_new(alternatives, attribute, json_of_strings(&readable));
 }
 
 /* NULL: it has none. The MAC address of a virtual function changes with its claims, so no filter finds it by that. */

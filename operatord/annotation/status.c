@@ -259,11 +259,7 @@ void status_claim_fini(struct status_claim *claim)
 /* NULL for an empty list, which Multus leaves out. */
 static json_t *encode_addresses(const struct strlist *addresses)
 {
-	json_t *list = addresses->n > 0 ? json_array() : NULL;
-
-	for (size_t i = 0; i < addresses->n; i++)
-		(void)json_array_append_new(list, json_string(addresses->v[i]));
-	return list;
+	return addresses->n > 0 ? json_of_strings(addresses) : NULL;
 }
 
 static json_t *encode_device_info(const struct status_device *device)

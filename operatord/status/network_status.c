@@ -274,9 +274,7 @@ static json_t *network_status(const struct world *w, const struct config *c, siz
 	explain_lack_of_nodes(&n);
 	if (c->spec.nodes_via_eth0 && w->hosts.problem)
 		strlist_add(&n.problems, w->hosts.problem);
-	problems = n.problems.n > 0 ? json_array() : NULL;
-	for (size_t i = 0; i < n.problems.n; i++)
-		(void)json_array_append_new(problems, json_string(n.problems.v[i]));
+	problems = n.problems.n > 0 ? json_of_strings(&n.problems) : NULL;
 	ip_set_fini(&n.ranges);
 	strlist_fini(&n.problems);
 	status = json_pack("{ss so so* sI so*}", "name", name, "nodes", encode_nodes(&n, name),

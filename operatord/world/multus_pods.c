@@ -128,15 +128,12 @@ void multus_pods_add_addresses(struct multus_pods *p, struct ip_set *to)
 json_t *multus_pods_report_left(const struct multus_pods *p)
 {
 	cleanup_strlist struct strlist all = {};
-	json_t *names;
 
 	JSON_FOR_EACH_MEMBER (uid, name, p->left)
 		strlist_add(&all, json_string_value(name));
 	if (all.n == 0)
 		return NULL;
 	qsort(all.v, all.n, sizeof(*all.v), str_compare_p);
-	names = json_array();
-	for (size_t i = 0; i < MIN(all.n, (size_t)MAX_LEFT_NAMES); i++)
-		(void)json_array_append_new(names, json_string(all.v[i]));
-	return json_pack("{sI so}", "count", (json_int_t)all.n, "names", names);
+	return json_pack("{sI so}", "count", (json_int_t)all.n, "names",
+		json_of_strings(&(struct strlist){all.v, MIN(all.n, (size_t)MAX_LEFT_NAMES)}));
 }

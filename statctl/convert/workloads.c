@@ -170,21 +170,13 @@ static bool allows_namespace(const json_t *network, const char *namespace)
 	return !limits;
 }
 
-static json_t *texts_of(const struct strlist *list)
-{
-	json_t *texts = json_array();
-
-	for (size_t i = 0; i < list->n; i++)
-		(void)json_array_append_new(texts, json_string(list->v[i]));
-	return texts;
-}
-
 /* The annotation of an example that has only this entry. The caller frees it. */
 static char *format_entry(const struct selection *entry, const char *if_name)
 {
 	json_auto_t *list = json_pack("[{ss ss so ss* so*}]", "name", EXAMPLE_DEFINITION,
-		"interface", if_name, "ips", texts_of(&entry->ips), "mac", entry->mac,
-		"default-route", entry->has_default_route ? texts_of(&entry->gateways) : NULL);
+		"interface", if_name, "ips", json_of_strings(&entry->ips), "mac", entry->mac,
+		"default-route",
+		entry->has_default_route ? json_of_strings(&entry->gateways) : NULL);
 
 	return allocated(json_dumps(list, JSON_COMPACT));
 }

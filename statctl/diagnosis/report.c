@@ -4,6 +4,8 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "common/record/json_member.h"
+
 /* --- collecting --------------------------------------------------------------------------- */
 
 __attribute__((format(printf, 3, 0))) static struct check *add_check(
@@ -72,17 +74,16 @@ static enum check_result worst_of(const struct device_report *reports, size_t n)
 
 static json_t *tree_of_device(const struct device_report *r)
 {
-	json_t *checks = json_array(), *hints = json_array();
+	json_t *checks = json_array();
 
 	LIST_FOR_EACH (const struct check, c, &r->checks)
 		(void)json_array_append_new(checks,
 			json_pack("{ss ss ss ss* sb}", "check", c->name, "result",
 				check_result_names[c->result], "message", c->text, "cure",
 				c->cure, "dropsConnection", c->drops_connection));
-	for (size_t i = 0; i < r->hints.n; i++)
-		(void)json_array_append_new(hints, json_string(r->hints.v[i]));
 	return json_pack("{ss ss* ss so so}", "device", r->device, "interface", r->interface,
-		"result", check_result_names[worst_of(r, 1)], "checks", checks, "hints", hints);
+		"result", check_result_names[worst_of(r, 1)], "checks", checks, "hints",
+		json_of_strings(&r->hints));
 }
 
 static json_t *tree_of(const struct device_report *reports, size_t n, const char *connection)

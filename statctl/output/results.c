@@ -22,6 +22,13 @@ char *format_names(const json_t *names)
 	return buf_take(&text);
 }
 
+char *format_strings(const struct strlist *names)
+{
+	json_auto_t *list = json_of_strings(names);
+
+	return format_names(list);
+}
+
 json_t *group_by_reason(json_t *groups, const char *reason, const char *node)
 {
 	json_t *group = (json_t *)(uintptr_t)json_find_by(groups, "reason", reason);

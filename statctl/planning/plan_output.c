@@ -1,20 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statctl/planning/plan_output.h"
 
+#include "common/record/json_member.h"
 #include "statctl/output/results.h"
 
 #define MAX_REASONS 5 /* why pods would not start, in the text of one subject */
 
 /* --- JSON --------------------------------------------------------------------------------- */
-
-static json_t *encode_names(const struct strlist *names)
-{
-	json_t *list = json_array();
-
-	for (size_t i = 0; i < names->n; i++)
-		(void)json_array_append_new(list, json_string(names->v[i]));
-	return list;
-}
 
 /* Those with this result. key: the member for their names. */
 static json_t *encode_findings(
@@ -26,23 +18,24 @@ static json_t *encode_findings(
 		if (each->result == result)
 			(void)json_array_append_new(
 				list, json_pack("{ss so}", "reason", each->reason, key,
-					      encode_names(&each->names)));
+					      json_of_strings(&each->names)));
 	return list;
 }
 
 static json_t *encode_subject(const struct plan_subject *s)
 {
-	json_t *nodes = json_pack("{sI so so so so}", "selected", (json_int_t)s->n_selected,
-		"offering", encode_names(&s->offering), "losing", encode_names(&s->losing),
-		"notOffering", encode_findings(&s->not_offering, CHECK_BAD, "nodes"),
-		"notChecked", encode_findings(&s->findings, CHECK_NOT_MADE, "nodes"));
-	json_t *pods = json_pack("{so so so}", "changing", encode_names(&s->changing),
-		"keepingOldSettings", encode_names(&s->keeping), "notStartingAgain",
-		encode_names(&s->stopping));
+	json_t *nodes =
+		json_pack("{sI so so so so}", "selected", (json_int_t)s->n_selected, "offering",
+			json_of_strings(&s->offering), "losing", json_of_strings(&s->losing),
+			"notOffering", encode_findings(&s->not_offering, CHECK_BAD, "nodes"),
+			"notChecked", encode_findings(&s->findings, CHECK_NOT_MADE, "nodes"));
+	json_t *pods = json_pack("{so so so}", "changing", json_of_strings(&s->changing),
+		"keepingOldSettings", json_of_strings(&s->keeping), "notStartingAgain",
+		json_of_strings(&s->stopping));
 
 	return json_pack("{ss ss so so so so so so so so ss}", "name", s->name, "change",
-		plan_subject_change(s), "fields", encode_names(&s->fields), "nodes", nodes,
-		"pods", pods, "keptFields", encode_names(&s->kept_fields), "warnings",
+		plan_subject_change(s), "fields", json_of_strings(&s->fields), "nodes", nodes,
+		"pods", pods, "keptFields", json_of_strings(&s->kept_fields), "warnings",
 		encode_findings(&s->findings, CHECK_GOOD, "nodes"), "problems",
 		encode_findings(&s->findings, CHECK_BAD, "nodes"), "whyNotStarting",
 		encode_findings(&s->why_stopping, CHECK_BAD, "pods"), "newDefaults",
@@ -57,7 +50,7 @@ static json_t *encode_with_results(const struct plan_findings *findings)
 	LIST_FOR_EACH (const struct plan_finding, each, findings)
 		(void)json_array_append_new(
 			list, json_pack("{ss so ss}", "reason", each->reason, "nodes",
-				      encode_names(&each->names), "result",
+				      json_of_strings(&each->names), "result",
 				      check_result_names[each->result]));
 	return list;
 }
@@ -77,18 +70,11 @@ static json_t *encode_report(const struct plan_report *report)
 
 /* --- text --------------------------------------------------------------------------------- */
 
-static char *format_some(const struct strlist *names)
-{
-	json_auto_t *list = encode_names(names);
-
-	return format_names(list);
-}
-
 /* bad: the words for a finding with that result. */
 static void print_findings(const struct plan_findings *findings, const char *bad)
 {
 	LIST_FOR_EACH (const struct plan_finding, each, findings) {
-		cleanup_free char *nodes = format_some(&each->names);
+		cleanup_free char *nodes = format_strings(&each->names);
 		const bool is_bad = each->result == CHECK_BAD,
 			   is_warning = each->result == CHECK_GOOD;
 		const char *other = is_warning ? "warning" : "not checked",
@@ -101,7 +87,7 @@ static void print_findings(const struct plan_findings *findings, const char *bad
 
 static void print_pods(const struct strlist *pods, const char *what)
 {
-	cleanup_free char *names = format_some(pods);
+	cleanup_free char *names = format_strings(pods);
 
 	if (pods->n > 0)
 		output_line(TINT_NONE, "  %zu running pod%s would %s: %s", pods->n,
@@ -112,7 +98,7 @@ static void print_head(const struct plan_subject *s)
 {
 	static const enum tint tints[] = {
 		[CHECK_NOT_MADE] = TINT_NONE, [CHECK_GOOD] = TINT_GOOD, [CHECK_BAD] = TINT_BAD};
-	cleanup_free char *fields = format_some(&s->fields);
+	cleanup_free char *fields = format_strings(&s->fields);
 	cleanup_buf struct buf head = BUF_INIT;
 
 	buf_printf(&head, "%s%s: %s", s->is_network ? "" : "pool ", s->name,
@@ -130,13 +116,13 @@ static void print_head(const struct plan_subject *s)
 
 static void print_subject(const struct plan_subject *s)
 {
-	cleanup_free char *kept = format_some(&s->kept_fields),
-			  *losing = format_some(&s->losing);
+	cleanup_free char *kept = format_strings(&s->kept_fields),
+			  *losing = format_strings(&s->losing);
 	cleanup_free char *keeping = xasprintf("keep the old %s until restarted", kept);
 
 	print_head(s);
 	LIST_FOR_EACH (const struct plan_finding, each, &s->not_offering) {
-		cleanup_free char *nodes = format_some(&each->names);
+		cleanup_free char *nodes = format_strings(&each->names);
 
 		output_line(TINT_NONE, "  %s cannot offer it: %s", nodes, each->reason);
 	}
@@ -150,14 +136,14 @@ static void print_subject(const struct plan_subject *s)
 					 ? "keep running, but not start again on the same node"
 					 : "keep running, but not start again");
 	for (size_t i = 0; i < MIN(s->why_stopping.n, (size_t)MAX_REASONS); i++) {
-		cleanup_free char *pods = format_some(&s->why_stopping.v[i].names);
+		cleanup_free char *pods = format_strings(&s->why_stopping.v[i].names);
 
 		output_line(TINT_NONE, "    %s: %s", pods, s->why_stopping.v[i].reason);
 	}
 	if (s->why_stopping.n > MAX_REASONS)
 		output_line(TINT_NONE, "    -o json has the other reasons");
 	LIST_FOR_EACH (const struct plan_finding, each, &s->new_defaults) {
-		cleanup_free char *pods = format_some(&each->names);
+		cleanup_free char *pods = format_strings(&each->names);
 
 		output_line(TINT_NONE, "  after the update, %s would %s", pods, each->reason);
 	}
@@ -188,7 +174,7 @@ static void print_last_line(const struct plan_report *report)
 		strlist_add(&unsure, "the rest of the configuration");
 	if (plan_findings_result(&report->requirements) == CHECK_NOT_MADE)
 		strlist_add(&unsure, "the requirements");
-	names = format_some(&unsure);
+	names = format_strings(&unsure);
 	if (result == CHECK_BAD)
 		output_line(TINT_BAD, "This configuration has problems. Nothing was changed.");
 	else if (result == CHECK_GOOD)

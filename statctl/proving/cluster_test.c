@@ -5,6 +5,7 @@
  */
 #include "common/record/json_member.h"
 #include "common/wire/api_internal.h"
+#include "statctl/output/results.h"
 #include "statctl/proving/test_sample.h"
 #include "statctl/relay/relay.h"
 
@@ -106,7 +107,7 @@ static void asked_node_fini(struct asked_node *node)
 static void add_row_without_pod(const struct tested_network *network,
 	const struct strlist *nodes, const char *why, bool is_failure, struct test_rows *to)
 {
-	cleanup_free char *names = nodes ? test_format_names(nodes) : NULL,
+	cleanup_free char *names = nodes ? format_strings(nodes) : NULL,
 			  *skipped = xstrdup(why);
 
 	if (!nodes || nodes->n > 0)

@@ -10,19 +10,10 @@ bool test_choice_has(const struct test_choice *choice, const char *network)
 	return !choice->networks[0];
 }
 
-char *test_format_names(const struct strlist *names)
-{
-	json_auto_t *array = json_array();
-
-	for (size_t i = 0; i < names->n; i++)
-		(void)json_array_append_new(array, json_string(names->v[i]));
-	return format_names(array);
-}
-
 int test_choice_check(
 	const struct test_choice *choice, const struct strlist *known, struct err *err)
 {
-	cleanup_free char *listed = test_format_names(known);
+	cleanup_free char *listed = format_strings(known);
 
 	if (known->n == 0)
 		return err_set(err, ERR_NOT_FOUND,

@@ -26,5 +26,3 @@ bool test_choice_has(const struct test_choice *choice, const char *network);
 /* Fails if a chosen network is not known, or if none is. */
 [[nodiscard]] int test_choice_check(
 	const struct test_choice *choice, const struct strlist *known, struct err *err);
-/* As format_names(). The caller frees the result. */
-char *test_format_names(const struct strlist *names);
