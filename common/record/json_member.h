@@ -66,3 +66,19 @@ static inline json_t *json_of_strings(const struct strlist *strings)
 		(void)json_array_append_new(list, json_string(strings->v[i]));
 	return list;
 }
+
+static inline bool json_has_element(const json_t *list, const json_t *wanted)
+{
+	JSON_FOR_EACH (element, list)
+		if (json_equal(element, wanted))
+			return true;
+	return false;
+}
+
+static inline bool json_has_text(const json_t *list, const char *text)
+{
+	JSON_FOR_EACH (element, list)
+		if (str_equal(json_string_value(element), text))
+			return true;
+	return false;
+}

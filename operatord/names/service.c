@@ -120,11 +120,8 @@ static void read_spec(struct names_service *s, const json_t *spec)
 {
 	const json_t *families = json_object_get(spec, "ipFamilies");
 
-	s->has_ipv4 = s->has_ipv6 = json_array_size(families) == 0;
-	JSON_FOR_EACH (family, families) {
-		s->has_ipv4 |= str_equal(json_string_value(family), "IPv4");
-		s->has_ipv6 |= str_equal(json_string_value(family), "IPv6");
-	}
+	s->has_ipv4 = json_array_size(families) == 0 || json_has_text(families, "IPv4");
+	s->has_ipv6 = json_array_size(families) == 0 || json_has_text(families, "IPv6");
 	s->ports = json_incref(json_object_get(spec, "ports"));
 	s->publishes_not_ready =
 		json_is_true(json_object_get(spec, "publishNotReadyAddresses"));

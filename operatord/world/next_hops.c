@@ -79,10 +79,7 @@ static bool filter_takes_group(const json_t *filter, const char *group)
 {
 	const json_t *groups = json_object_get(filter, "groups");
 
-	JSON_FOR_EACH (each, groups)
-		if (str_equal(json_string_value(each), group))
-			return true;
-	return json_array_size(groups) == 0;
+	return json_array_size(groups) == 0 || json_has_text(groups, group);
 }
 
 /* In the long form, the link of a macvlan or ipvlan is in the section of its manager. */

@@ -17,14 +17,9 @@ typedef bool is_as_strict_fn(const json_t *older, const json_t *newer);
 
 static bool has_all_elements(const json_t *list, const json_t *of)
 {
-	JSON_FOR_EACH (wanted, of) {
-		bool is_found = false;
-
-		JSON_FOR_EACH (element, list)
-			is_found = is_found || json_equal(element, wanted);
-		if (!is_found)
+	JSON_FOR_EACH (wanted, of)
+		if (!json_has_element(list, wanted))
 			return false;
-	}
 	return true;
 }
 

@@ -66,14 +66,6 @@ static bool had_all_messages(const char *before, const char *lacks)
 	return *lacks;
 }
 
-static bool has_element(const json_t *list, const json_t *wanted)
-{
-	JSON_FOR_EACH (element, list)
-		if (json_equal(element, wanted))
-			return true;
-	return false;
-}
-
 static bool is_cut_off(const json_t *lack)
 {
 	return str_equal(text_at(lack, "code"), LACK_CUT_OFF);
@@ -90,7 +82,7 @@ static bool lacked_all(const json_t *object, const json_t *applied)
 		return had_all_messages(find_annotation(object, ANNOTATION_LACKED),
 			text_at(applied, "message"));
 	for (size_t i = 0; i < MIN(json_array_size(lacks), (size_t)MAX_CONDITION_LACKS); i++)
-		if (!has_element(before, json_array_get(lacks, i)) &&
+		if (!json_has_element(before, json_array_get(lacks, i)) &&
 			!is_cut_off(json_array_get(lacks, i)))
 			return false;
 	return true;

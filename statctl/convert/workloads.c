@@ -152,9 +152,8 @@ void workloads_fini(struct workloads *all)
 static const json_t *find_network(const json_t *networks, const char *definition)
 {
 	JSON_FOR_EACH (network, networks)
-		JSON_FOR_EACH (name, json_object_get(network, "definitions"))
-			if (str_equal(json_string_value(name), definition))
-				return network;
+		if (json_has_text(json_object_get(network, "definitions"), definition))
+			return network;
 	return NULL;
 }
 
@@ -164,9 +163,8 @@ static bool allows_namespace(const json_t *network, const char *namespace)
 	const json_t *limits = json_object_get(network, "limits");
 
 	JSON_FOR_EACH (limit, limits)
-		JSON_FOR_EACH (name, json_object_get(limit, "namespaces"))
-			if (str_equal(json_string_value(name), namespace))
-				return true;
+		if (json_has_text(json_object_get(limit, "namespaces"), namespace))
+			return true;
 	return !limits;
 }
 

@@ -17,9 +17,8 @@ static const char *find_owner(const json_t *networks, const char *definition)
 	const char *slash = strchr(definition, '/');
 
 	JSON_FOR_EACH (network, networks)
-		JSON_FOR_EACH (each, json_object_get(network, "definitions"))
-			if (str_equal(json_string_value(each), definition))
-				return text_at(network, "name");
+		if (json_has_text(json_object_get(network, "definitions"), definition))
+			return text_at(network, "name");
 	return slash ? find_owner(networks, slash + 1) : NULL;
 }
 

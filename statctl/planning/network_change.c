@@ -112,11 +112,10 @@ json_t *settings_of_entry(const json_t *entry)
 bool network_allows_namespace(const json_t *settings, const char *namespace)
 {
 	JSON_FOR_EACH (limit, json_object_get(settings, "limits")) {
-		if (json_array_size(json_object_get(limit, "namespaces")) == 0)
+		const json_t *allowed = json_object_get(limit, "namespaces");
+
+		if (json_array_size(allowed) == 0 || json_has_text(allowed, namespace))
 			return true;
-		JSON_FOR_EACH (allowed, json_object_get(limit, "namespaces"))
-			if (str_equal(json_string_value(allowed), namespace))
-				return true;
 	}
 	return json_array_size(json_object_get(settings, "limits")) == 0;
 }

@@ -50,11 +50,8 @@ bool node_fits_image(const json_t *node, const json_t *values)
 
 	if (!str_equal(text_at(info, "operatingSystem"), "linux"))
 		return false;
-	JSON_FOR_EACH (each, listed)
-		if (str_equal(json_string_value(each), architecture))
-			return true;
 	if (listed)
-		return json_array_size(listed) == 0;
+		return json_array_size(listed) == 0 || json_has_text(listed, architecture);
 	return str_equal(architecture, "amd64") || str_equal(architecture, "arm64");
 }
 

@@ -118,19 +118,11 @@ static void list_differences(const json_t *before, const json_t *after, struct s
 			strlist_add(to, name);
 }
 
-static bool array_has(const json_t *array, const json_t *element)
-{
-	JSON_FOR_EACH (each, array)
-		if (json_equal(each, element))
-			return true;
-	return false;
-}
-
 /* Whether a pod can still ask in each way in which it could before. */
 static bool only_adds(const json_t *before, const json_t *after)
 {
 	JSON_FOR_EACH (element, before)
-		if (!array_has(after, element))
+		if (!json_has_element(after, element))
 			return false;
 	JSON_FOR_EACH_MEMBER (name, value, before)
 		if (!json_equal(value, json_object_get(after, name)))

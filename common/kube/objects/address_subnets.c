@@ -41,10 +41,7 @@ static bool says_as_much(const json_t *list, const json_t *wanted)
 {
 	if (!*text_at(wanted, "gateway"))
 		return json_find_by(list, "subnet", text_at(wanted, "subnet")) != NULL;
-	JSON_FOR_EACH (entry, list)
-		if (json_equal(entry, wanted))
-			return true;
-	return false;
+	return json_has_element(list, wanted);
 }
 
 void address_subnets_set(json_t *pool, const json_t *subnets)
