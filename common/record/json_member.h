@@ -82,3 +82,11 @@ static inline bool json_has_text(const json_t *list, const char *text)
 			return true;
 	return false;
 }
+
+/* Borrows a member. If it is missing, make() creates it first: json_array or json_object. */
+static inline json_t *json_get_or_add(json_t *object, const char *name, json_t *(*make)(void))
+{
+	if (!json_object_get(object, name))
+		(void)json_object_set_new(object, name, make());
+	return json_object_get(object, name);
+}

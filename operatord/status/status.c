@@ -241,17 +241,13 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 {
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
 	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
-	json_t *conditions = json_object_get(status, "conditions"), *own;
+	json_t *conditions = json_get_or_add(status, "conditions", json_array), *own;
 	json_t *left = multus_pods_report_left(&w->multus_pods);
 	cleanup_free char *text = NULL;
 	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
 	cleanup_buf struct buf shortage = BUF_INIT;
 	const struct wanted exhausted = exhausted_condition(c, &shortage);
 
-	if (!conditions) {
-		conditions = json_array();
-		(void)json_object_set_new(status, "conditions", conditions);
-	}
 	set_condition(conditions, &conflict, c->generation, wall_now_ms);
 	set_condition(conditions, &rollout, c->generation, wall_now_ms);
 	own = json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT));

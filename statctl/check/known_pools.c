@@ -213,18 +213,11 @@ static const char *pool_in_vf_pool(
 	return NULL;
 }
 
-/* Appends to the list that has this name in the object. */
-static void append(json_t *lists, const char *name, json_t *element)
-{
-	if (!json_object_get(lists, name))
-		(void)json_object_set_new(lists, name, json_array());
-	(void)json_array_append_new(json_object_get(lists, name), element);
-}
-
 static void add_class(struct known_pools *all, size_t at, const char *class)
 {
 	strlist_add(&all->v[at].classes, class);
-	append(all->of_class, class, json_integer((json_int_t)at));
+	(void)json_array_append_new(json_get_or_add(all->of_class, class, json_array),
+		json_integer((json_int_t)at));
 	(void)json_object_del(all->missing, class);
 }
 
@@ -242,7 +235,9 @@ void known_pools_find_classes(
 
 		if (pool) {
 			(void)json_object_set_new(selected, name, json_string(pool));
-			append(selecting, pool, json_string(name));
+			(void)json_array_append_new(
+				json_get_or_add(selecting, pool, json_array),
+				json_string(name));
 		} else if (is_ours && all->has_limits) {
 			strlist_add(&all->unknown, name);
 		}

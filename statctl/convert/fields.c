@@ -48,10 +48,9 @@ void conversion_set(struct conversion *c, const char *name, json_t *value)
 void conversion_set_parameter(
 	struct conversion *c, const char *group, const char *name, json_t *value)
 {
-	if (group && !json_object_get(c->parameters, group))
-		(void)json_object_set_new(c->parameters, group, json_object());
 	(void)json_object_set_new(
-		group ? json_object_get(c->parameters, group) : c->parameters, name, value);
+		group ? json_get_or_add(c->parameters, group, json_object) : c->parameters,
+		name, value);
 }
 
 json_t *conversion_parameter(const struct conversion *c, const char *group, const char *name)

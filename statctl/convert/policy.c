@@ -848,13 +848,12 @@ static char *template_name(struct claim_templates *all, const char *network,
 {
 	cleanup_free char *text =
 		xasprintf("%s-%s", scope->is_own ? network : scope->definition, p->name);
+	json_t *taken = json_get_or_add(all->names, p->namespace, json_object);
 	char *name = NULL;
 
-	if (!json_object_get(all->names, p->namespace))
-		(void)json_object_set_new(all->names, p->namespace, json_object());
 	do {
 		free(name);
-		name = convert_unique_name(text, json_object_get(all->names, p->namespace));
+		name = convert_unique_name(text, taken);
 	} while (json_object_get(all->networks, name));
 	return name;
 }

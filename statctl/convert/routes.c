@@ -90,9 +90,8 @@ static void add_default_routes(struct conversion *c)
 				is_needed = false;
 		if (!is_needed)
 			continue;
-		if (!conversion_parameter(c, NULL, "routes"))
-			conversion_set_parameter(c, NULL, "routes", json_array());
-		(void)json_array_append_new(conversion_parameter(c, NULL, "routes"),
+		(void)json_array_append_new(
+			json_get_or_add(c->parameters, "routes", json_array),
 			json_pack("{ss ss}", "destination", everything[v6], "gateway",
 				c->gateways[v6]));
 	}

@@ -8,6 +8,7 @@
 #include <pb_decode.h>
 
 #include "common/base/util.h"
+#include "common/record/json_member.h"
 
 #define GRPC_PREFIX 5 /* flag, length in four bytes */
 
@@ -79,9 +80,7 @@ static bool decode_field(pb_istream_t *in, const struct field *f, json_t *object
 		return false;
 	if (!f->is_list)
 		return json_object_set(object, f->name, value) == 0;
-	if (!json_object_get(object, f->name))
-		(void)json_object_set_new(object, f->name, json_array());
-	return json_array_append(json_object_get(object, f->name), value) == 0;
+	return json_array_append(json_get_or_add(object, f->name, json_array), value) == 0;
 }
 
 /* NULL: it is invalid. */

@@ -88,14 +88,11 @@ static void copy_parameter(json_t *to, const json_t *from, const struct paramete
 {
 	const char *outer = at->outer->field.name, *inner = strchr(at->path, '.');
 
-	if (!inner) {
+	if (!inner)
 		json_copy_member(to, from, outer);
-	} else if (json_at(from, outer, inner + 1)) {
-		if (!json_object_get(to, outer))
-			(void)json_object_set_new(to, outer, json_object());
-		json_copy_member(
-			json_object_get(to, outer), json_object_get(from, outer), inner + 1);
-	}
+	else if (json_at(from, outer, inner + 1))
+		json_copy_member(json_get_or_add(to, outer, json_object),
+			json_object_get(from, outer), inner + 1);
 }
 
 static void divide_parameters(const struct authors *a, json_t *of_class, json_t *of_claim)

@@ -167,18 +167,16 @@ static void print_reasons(
 	json_auto_t *by_network = json_object();
 
 	LIST_FOR_EACH (const struct test_row, row, rows) {
+		json_t *groups = json_get_or_add(by_network, row->network, json_array);
 		const char *last = NULL;
 
-		if (!json_object_get(by_network, row->network))
-			(void)json_object_set_new(by_network, row->network, json_array());
 		for (size_t i = 0; i < N_TEST_SUBJECTS; i++) {
 			const char *reason = row->checks[i].verdict.reason;
 
 			if (!has_result(&row->checks[i], result) || !reason ||
 				str_equal(reason, last))
 				continue;
-			(void)group_by_reason(
-				json_object_get(by_network, row->network), reason, row->node);
+			(void)group_by_reason(groups, reason, row->node);
 			last = reason;
 		}
 	}
