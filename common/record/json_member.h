@@ -15,6 +15,12 @@ static inline const char *text_at(const json_t *object, const char *name)
 	return text ? text : "";
 }
 
+/* A copy of that text, which the caller frees; NULL instead of "". */
+static inline char *copy_of_text_at(const json_t *object, const char *name)
+{
+	return *text_at(object, name) ? xstrdup(text_at(object, name)) : NULL;
+}
+
 /* Shares a member with another object, unless it is missing or null. */
 static inline void json_copy_member(json_t *to, const json_t *from, const char *name)
 {

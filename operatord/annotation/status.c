@@ -21,11 +21,6 @@
 #define DEFAULT_NETWORK     "pod_network"
 #define DEVICE_INFO_VERSION "1.1.0"
 
-static const json_t *member_of(const json_t *object, const char *outer, const char *inner)
-{
-	return json_object_get(json_object_get(object, outer), inner);
-}
-
 /* Adds the address without its length, if text is one. */
 static void add_address(struct strlist *to, const char *text)
 {
@@ -100,7 +95,7 @@ bool status_pod_init_left(struct status_pod *ret, const json_t *object, const ch
 	const bool has_list = json_object_get(annotations, REQUIRED_PLUGINS) != NULL;
 
 	if (!*text_at(annotations, MULTUS_NETWORKS) || pod_has_multus_limit(object, driver) ||
-		json_is_true(member_of(object, "spec", "hostNetwork")) ||
+		json_is_true(json_at(object, "spec", "hostNetwork")) ||
 		(has_list && (*plugins != '[' || strlen(plugins) > MAX_PLUGINS_BYTES ||
 				     strstr(plugins, driver))))
 		return false;
@@ -114,9 +109,9 @@ bool status_pod_init_left(struct status_pod *ret, const json_t *object, const ch
 bool status_pod_init(struct status_pod *ret, const json_t *object, const char *driver)
 {
 	const json_t *metadata = json_object_get(object, "metadata");
-	const json_t *status = member_of(metadata, "annotations", NETWORK_STATUS);
-	const char *claim = text_at(member_of(object, "status", "extendedResourceClaimStatus"),
-		"resourceClaimName");
+	const json_t *status = json_at(metadata, "annotations", NETWORK_STATUS);
+	const char *claim = text_at(
+		json_at(object, "status", "extendedResourceClaimStatus"), "resourceClaimName");
 	struct status_pod pod = {};
 
 	if (!*claim || !pod_has_multus_limit(object, driver))
@@ -126,7 +121,7 @@ bool status_pod_init(struct status_pod *ret, const json_t *object, const char *d
 		return false;
 	read_identity(&pod, metadata);
 	pod.claim_key = xasprintf("%s/%s", pod.namespace, claim);
-	JSON_FOR_EACH (entry, member_of(object, "status", "podIPs"))
+	JSON_FOR_EACH (entry, json_at(object, "status", "podIPs"))
 		add_address(&pod.ips, text_at(entry, "ip"));
 	if (json_is_string(status))
 		pod.status_hash =
@@ -176,7 +171,7 @@ const struct json_mask status_claim_mask = {
 static bool has_no_link(const json_t *device)
 {
 	return !json_object_get(device, "networkData") ||
-	       *text_at(member_of(device, "data", "Config"), "driver");
+	       *text_at(json_at(device, "data", "Config"), "driver");
 }
 
 /* An interface without a carrier, a lease or a router is in the pod all the same. */
@@ -189,49 +184,43 @@ static bool is_in_pod(const json_t *device)
 	return *reason && !str_equal(reason, "NotAttached") && !str_equal(reason, "DeviceLost");
 }
 
-/* NULL for a member that is missing or empty. */
-static char *copy_member(const json_t *object, const char *name)
-{
-	return *text_at(object, name) ? xstrdup(text_at(object, name)) : NULL;
-}
-
 static void add_status_device(struct status_claim *claim, const json_t *entry)
 {
 	const json_t *data = json_object_get(entry, "data");
 	const json_t *network = json_object_get(entry, "networkData");
 	struct status_device device = {.interface = xstrdup(text_at(network, "interfaceName")),
-		.mac = copy_member(network, "hardwareAddress"),
+		.mac = copy_of_text_at(network, "hardwareAddress"),
 		.has_no_link = has_no_link(entry)};
 
 	if (!*device.interface)
 		str_replace(&device.interface,
-			text_at(member_of(data, "Config", "learnt"), "entryInterface"));
+			text_at(json_at(data, "Config", "learnt"), "entryInterface"));
 	if (!device.mac)
-		device.mac = copy_member(member_of(data, "Config", "vf"), "mac");
+		device.mac = copy_of_text_at(json_at(data, "Config", "vf"), "mac");
 	if (!device.mac)
 		device.mac =
-			copy_member(member_of(data, "Config", "interface"), "hardwareAddr");
+			copy_of_text_at(json_at(data, "Config", "interface"), "hardwareAddr");
 	JSON_FOR_EACH (ip, json_object_get(network, "ips"))
 		add_address(&device.ips, json_string_value(ip));
 	if (str_equal(text_at(data, "Manager"), "sr-iov")) {
-		device.pci_address = copy_member(json_object_get(data, "Dev"), "Addr");
-		device.pf_pci_address = copy_member(json_object_get(data, "Dev"), "PFAddr");
+		device.pci_address = copy_of_text_at(json_object_get(data, "Dev"), "Addr");
+		device.pf_pci_address = copy_of_text_at(json_object_get(data, "Dev"), "PFAddr");
 	}
 	LIST_ADD(&claim->devices, device);
 }
 
 bool status_claim_init(struct status_claim *ret, const json_t *object, const char *driver)
 {
-	const json_t *users = member_of(object, "status", "reservedFor");
+	const json_t *users = json_at(object, "status", "reservedFor");
 	struct status_claim claim = {};
 
-	if (!json_object_get(member_of(object, "metadata", "annotations"), EXTENDED_CLAIM) ||
+	if (!json_object_get(json_at(object, "metadata", "annotations"), EXTENDED_CLAIM) ||
 		json_array_size(users) != 1)
 		return false;
-	JSON_FOR_EACH (device, member_of(object, "status", "devices"))
+	JSON_FOR_EACH (device, json_at(object, "status", "devices"))
 		if (str_equal(text_at(device, "driver"), driver) && !is_in_pod(device))
 			return false;
-	JSON_FOR_EACH (device, member_of(object, "status", "devices"))
+	JSON_FOR_EACH (device, json_at(object, "status", "devices"))
 		if (str_equal(text_at(device, "driver"), driver))
 			add_status_device(&claim, device);
 	if (claim.devices.n == 0)

@@ -12,11 +12,11 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <sys/random.h>
 #include <sys/utsname.h>
 #include <time.h>
 
 #include "common/base/log.h"
+#include "common/base/random.h"
 #include "common/base/util.h"
 #include "common/record/json_member.h"
 
@@ -211,9 +211,8 @@ static void on_read(void *ctx, const struct kube_error *error, const json_t *lea
 		step_in(e, MIN(free_at(e) - now, STEP_PART(e->duration_ms)));
 		return;
 	}
-	if (error) {
+	if (error)
 		json_decref(take_ptr(e->lease));
-	}
 	write_lease(e);
 }
 
@@ -241,12 +240,9 @@ static void on_step(uv_timer_t *timer)
 static char *new_identity(void)
 {
 	struct utsname host = {};
-	uint64_t number = 0;
 
 	(void)uname(&host);
-	if (getrandom(&number, sizeof(number), 0) != (ssize_t)sizeof(number))
-		abort(); /* random(4): complete for so few bytes */
-	return xasprintf("%s_%016" PRIx64, host.nodename, number);
+	return xasprintf("%s_%016" PRIx64, host.nodename, random_u64());
 }
 
 void election_init(struct election *e, uv_loop_t *loop, struct kube *kube, const char *namespace,

@@ -12,14 +12,6 @@ static uint64_t hash_of_text(const char *text)
 	return hash_bytes_64(text, strlen(text));
 }
 
-/* NULL for a member that is missing or empty. */
-static char *copy_text(const json_t *object, const char *name)
-{
-	const char *text = text_at(object, name);
-
-	return *text ? xstrdup(text) : NULL;
-}
-
 static bool has_condition(const json_t *status, const char *type)
 {
 	return str_equal(text_at(find_condition(status, type), "status"), "True");
@@ -64,19 +56,20 @@ static void add_ports(struct names_pod *pod, const json_t *container)
 /* An entry of the spec that names a template has its claim in the status. */
 static void add_claim(struct names_pod *pod, const json_t *entry)
 {
-	char *name = copy_text(entry, "resourceClaimName");
+	char *name = copy_of_text_at(entry, "resourceClaimName");
 
 	if (name)
-		LIST_ADD(&pod->claims, (struct pod_claim){name, copy_text(entry, "name")});
+		LIST_ADD(
+			&pod->claims, (struct pod_claim){name, copy_of_text_at(entry, "name")});
 }
 
 static void read_endpoint_fields(
 	struct names_pod *pod, const json_t *metadata, const json_t *spec)
 {
 	pod->uid = xstrdup(text_at(metadata, "uid"));
-	pod->node = copy_text(spec, "nodeName");
-	pod->hostname = copy_text(spec, "hostname");
-	pod->subdomain = copy_text(spec, "subdomain");
+	pod->node = copy_of_text_at(spec, "nodeName");
+	pod->hostname = copy_of_text_at(spec, "hostname");
+	pod->subdomain = copy_of_text_at(spec, "subdomain");
 	JSON_FOR_EACH (container, json_object_get(spec, "containers"))
 		add_ports(pod, container);
 	JSON_FOR_EACH (container, json_object_get(spec, "initContainers"))

@@ -237,17 +237,12 @@ void fallbacks_update(struct world *w)
 	}
 }
 
-static int compare_texts(const void *a, const void *b)
-{
-	return strcmp(*(char *const *)a, *(char *const *)b);
-}
-
 static void add_sorted(struct strlist *to, const struct strlist *from)
 {
 	for (size_t i = 0; i < from->n; i++)
 		strlist_add_once(to, from->v[i]);
 	if (from->n > 0)
-		qsort(to->v, to->n, sizeof(*to->v), compare_texts);
+		qsort(to->v, to->n, sizeof(*to->v), str_compare_p);
 }
 
 void fallback_list_protections(const struct config *c, struct protections *to)

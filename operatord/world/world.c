@@ -304,11 +304,6 @@ static void config_free(struct world *w, struct config *c)
 	w->replan = w->has_new_specs = true;
 }
 
-static struct config *config_find(const struct world *w, const char *name)
-{
-	return HASH_GET(w->configs, name);
-}
-
 static void read_spec(struct config *c, const json_t *object)
 {
 	const json_t *spec = json_object_get(object, "spec");
@@ -346,7 +341,7 @@ static void check_fields(struct config *c, const json_t *object, bool is_same_ge
 static void config_event(struct world *w, const char *name, const json_t *object)
 {
 	const int64_t generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
-	struct config *c = config_find(w, name);
+	struct config *c = HASH_GET(w->configs, name);
 	bool is_known;
 
 	if (!c) {
@@ -424,8 +419,8 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 	if (source == SOURCE_CONFIGS) {
 		if (event != KUBE_DELETED)
 			config_event(w, name, object);
-		else if (config_find(w, name))
-			config_free(w, config_find(w, name));
+		else if (HASH_GET(w->configs, name))
+			config_free(w, HASH_GET(w->configs, name));
 		return true;
 	}
 	row = world_row(w, name);
