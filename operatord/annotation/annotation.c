@@ -47,13 +47,6 @@ static bool annotation_has_queue(const void *ctx)
 	return a->world.queue != NULL;
 }
 
-static bool annotation_has_calls(const void *ctx)
-{
-	const struct annotation *a = ctx;
-
-	return a->writer.n_calls > 0;
-}
-
 static uint64_t annotation_on_run(void *ctx)
 {
 	struct annotation *a = ctx;
@@ -75,7 +68,7 @@ static void annotation_on_scrape(const void *ctx, struct buf *out)
 	const struct annotation *a = ctx;
 	const bool is_leader = election_holds(&a->controller.election);
 	const struct annotation_pod *pod;
-	size_t n_waiting = a->writer.n_calls;
+	size_t n_waiting = a->controller.n_calls;
 
 	DL_FOREACH(a->world.queue, pod)
 	n_waiting += !pod->is_writing;
@@ -105,7 +98,6 @@ static const struct controller_ops annotation_ops = {
 	.event = annotation_on_event,
 	.synced = annotation_on_synced,
 	.has_queue = annotation_has_queue,
-	.has_calls = annotation_has_calls,
 	.run = annotation_on_run,
 	.cancel = annotation_on_cancel,
 	.scrape = annotation_on_scrape,

@@ -41,7 +41,7 @@ static void annotation_call_free(struct annotation_call *call)
 		annotation_world_queue(w->world, pod);
 	}
 	DL_DELETE(w->calls, call);
-	w->n_calls--;
+	w->controller->n_calls--;
 	free(call->uid);
 	free(call->version);
 	free(call);
@@ -62,21 +62,13 @@ static void note_success(struct annotation_pod *pod, uint64_t hash)
 static void note_failure(
 	struct annotation_writer *w, struct annotation_pod *pod, const struct kube_error *error)
 {
-	const uint64_t now = now_ms();
-
-	if (controller_is_server_failure(error)) {
-		kube_log_retry(
-			w->controller->kube, error, "cannot write a network-status; retrying");
-		if (now >=
-			w->not_before_ms) /* else it is one of several that failed together */
-			w->not_before_ms =
-				now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
+	if (controller_back_off(
+		    w->controller, error, "cannot write a network-status; retrying"))
 		return;
-	}
 	log_record(pod->refusals == 0 ? LOG_WARN : LOG_DEBUG,
 		FIELDS(F("pod", pod->uid), F("err", error->err.message)),
 		"a network-status was refused; retrying");
-	pod->retry_ms = now + kube_backoff_ms(pod->refusals++, error->retry_after_ms);
+	pod->retry_ms = now_ms() + kube_backoff_ms(pod->refusals++, error->retry_after_ms);
 }
 
 static void on_status_written(
@@ -91,7 +83,7 @@ static void on_status_written(
 	w->n_conflicts += is_conflict;
 	w->n_failed += error && !is_conflict;
 	if (!error)
-		w->attempts = 0;
+		w->controller->attempts = 0;
 	if (pod && !error)
 		note_success(pod, call->hash);
 	if (pod && error && !is_conflict)
@@ -121,7 +113,7 @@ static void start_status_write(struct annotation_writer *w, struct annotation_po
 		.uid = xstrdup(pod->uid), .version = xstrdup(facts->version), .hash = hash);
 
 	DL_APPEND(w->calls, call);
-	w->n_calls++;
+	w->controller->n_calls++;
 	pod->is_writing = true;
 	call->call = kube_start(w->controller->kube, &request, on_status_written, call);
 }
@@ -156,13 +148,11 @@ uint64_t annotation_writer_run(struct annotation_writer *w)
 	struct annotation_pod *pod, *following;
 	uint64_t next = UINT64_MAX;
 
-	if (w->world->queue && start < w->not_before_ms)
-		return w->not_before_ms;
 	DL_FOREACH_SAFE(w->world->queue, pod, following)
 	{
 		const uint64_t now = now_ms();
 
-		if (w->n_calls >= MAX_CALLS || !election->held)
+		if (w->controller->n_calls >= MAX_CALLS || !election->held)
 			return UINT64_MAX;
 		if (!election_holds(election))
 			return now + RENEWAL_MS;

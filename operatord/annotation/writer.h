@@ -13,9 +13,6 @@ struct annotation_writer {
 	struct annotation_world *world;
 
 	struct annotation_call *calls; /* under way */
-	size_t n_calls;
-	uint64_t not_before_ms; /* the server is in trouble */
-	unsigned attempts;      /* its failures in a row */
 	uint64_t n_succeeded, n_conflicts, n_failed;
 };
 

@@ -45,8 +45,27 @@ static void on_run(uv_timer_t *timer)
 	struct controller *c = timer->data;
 
 	c->run_ms = UINT64_MAX;
-	if (controller_is_synced(c))
+	if (!controller_is_synced(c))
+		return;
+	if (c->ops->has_queue(c->ctx) && now_ms() < c->not_before_ms)
+		run_at(c, c->not_before_ms);
+	else
 		run_at(c, c->ops->run(c->ctx));
+}
+
+/* 403 and 500 may come from a quota or webhook of one namespace. */
+bool controller_back_off(
+	struct controller *c, const struct kube_error *error, const char *message)
+{
+	const uint64_t now = now_ms();
+
+	if (error->status != 0 && error->status != 401 && error->status != 429 &&
+		error->status != 503)
+		return false;
+	kube_log_retry(c->kube, error, message);
+	if (now >= c->not_before_ms) /* else it is one of several that failed together */
+		c->not_before_ms = now + kube_backoff_ms(c->attempts++, error->retry_after_ms);
+	return true;
 }
 
 /* --- watches ------------------------------------------------------------------------------ */
@@ -97,7 +116,7 @@ static const struct kube_watch_ops controller_watch_ops = {
 
 static void resign_when_idle(struct controller *c)
 {
-	if (!c->stopping || c->resigned || c->ops->has_calls(c->ctx))
+	if (!c->stopping || c->resigned || c->n_calls > 0)
 		return;
 	c->resigned = true;
 	election_resign(&c->election);
@@ -113,10 +132,10 @@ static void controller_close(struct controller *c)
 	kube_free(c->kube);
 }
 
-void controller_call_ended(void *ctx)
+void controller_call_ended(struct controller *c)
 {
-	run_soon(ctx);
-	resign_when_idle(ctx);
+	run_soon(c);
+	resign_when_idle(c);
 }
 
 static void on_leader_changed(void *ctx)

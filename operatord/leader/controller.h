@@ -47,7 +47,6 @@ struct controller_ops {
 	void (*synced)(void *ctx, size_t source, const char *resource_version);
 
 	bool (*has_queue)(const void *ctx);
-	bool (*has_calls)(const void *ctx);
 	/* Starts the writes that are due. Returns when there is more to do; UINT64_MAX: after the next
 	 * event or the end of a call. Not called before each source has been listed. */
 	uint64_t (*run)(void *ctx);
@@ -73,22 +72,21 @@ struct controller {
 	uv_timer_t run;  /* the next run of the writer */
 	uint64_t run_ms; /* that it is set to; UINT64_MAX: none */
 	bool stopping, resigned;
+
+	size_t n_calls;         /* under way; the writer counts them */
+	uint64_t not_before_ms; /* the server is in trouble */
+	unsigned attempts;      /* its failures in a row; the writer resets it */
 };
 
 /* No callback runs before this returns. */
 void controller_start(struct controller *c, uv_loop_t *loop,
 	const struct controller_setup *setup, const struct controller_ops *ops, void *ctx);
 bool controller_is_synced(const struct controller *c);
-/* Whether any other call would fail in the same way. 403 and 500 may come from a quota or webhook of
- * one namespace. */
-static inline bool controller_is_server_failure(const struct kube_error *error)
-{
-	return error->status == 0 || error->status == 401 || error->status == 429 ||
-	       error->status == 503;
-}
-
-/* ctx is the struct controller. The part calls this at the end of each of its calls. */
-void controller_call_ended(void *ctx);
+/* If any other call would fail in the same way, logs the message, delays all writes and returns true. */
+bool controller_back_off(
+	struct controller *c, const struct kube_error *error, const char *message);
+/* The part calls this at the end of each of its calls. */
+void controller_call_ended(struct controller *c);
 /* ctx is the struct controller. Completes the calls under way, and gives the Lease back. */
 void controller_stop(void *ctx);
 void controller_fini(struct controller *c);

@@ -46,13 +46,6 @@ static bool names_has_queue(const void *ctx)
 	return n->world.queue != NULL;
 }
 
-static bool names_has_calls(const void *ctx)
-{
-	const struct names *n = ctx;
-
-	return n->writer.n_calls > 0;
-}
-
 static uint64_t names_on_run(void *ctx)
 {
 	struct names *n = ctx;
@@ -83,7 +76,6 @@ static const struct controller_ops names_ops = {
 	.event = names_on_event,
 	.synced = names_on_synced,
 	.has_queue = names_has_queue,
-	.has_calls = names_has_calls,
 	.run = names_on_run,
 	.cancel = names_on_cancel,
 	.scrape = names_on_scrape,
@@ -96,11 +88,7 @@ int names_run(struct daemon *daemon, uv_loop_t *loop, const struct controller_se
 
 	daemon_init(daemon, loop, controller_stop, &n.controller);
 	controller_start(&n.controller, loop, setup, &names_ops, &n);
-	n.writer = (struct names_writer){.kube = n.controller.kube,
-		.world = &n.world,
-		.election = &n.controller.election,
-		.ended = controller_call_ended,
-		.ctx = &n.controller};
+	n.writer = (struct names_writer){.controller = &n.controller, .world = &n.world};
 	daemon_ready(daemon);
 	status = daemon_run(daemon);
 	names_world_fini(&n.world);

@@ -22,7 +22,7 @@ static void put_services(struct buf *out, const struct names_writer *w)
 	static const struct metric services = {"netclaim_names_services", METRIC_GAUGE,
 		{"state"}, "Services with annotations of the driver."};
 	const struct names_namespace *ns =
-		election_holds(w->election) ? w->world->namespaces : NULL;
+		election_holds(&w->controller->election) ? w->world->namespaces : NULL;
 	struct totals totals = {};
 
 	for (; ns; ns = ns->hh.next)
@@ -58,10 +58,11 @@ static void put_calls(struct buf *out, const struct names_writer *w)
 void names_scrape(const struct names_writer *w, struct buf *out)
 {
 	metric_put_single(out, "netclaim_names_leader", METRIC_GAUGE,
-		"Whether this operator is the one that writes.", election_holds(w->election));
+		"Whether this operator is the one that writes.",
+		election_holds(&w->controller->election));
 	metric_put_single(out, "netclaim_names_synced", METRIC_GAUGE,
 		"Whether all Services, pods, claims and EndpointSlices are known.",
-		names_world_is_synced(w->world));
+		controller_is_synced(w->controller));
 	put_services(out, w);
 	put_calls(out, w);
 }

@@ -274,7 +274,6 @@ static void remove_unseen(
 void names_world_synced(
 	struct names_world *w, enum names_source source, const char *resource_version)
 {
-	w->synced[source] = true;
 	HASH_FOR_EACH (struct names_namespace, ns, w->namespaces) {
 		remove_unseen(w, ns, source);
 		/* a server that was restored from a backup may never reach the version of a write */
@@ -287,14 +286,6 @@ void names_world_synced(
 		return;
 	w->is_listing_slices = false;
 	w->slices_version = strtoull(resource_version, NULL, 10);
-}
-
-bool names_world_is_synced(const struct names_world *w)
-{
-	for (int i = 0; i < NAMES_SOURCES; i++)
-		if (!w->synced[i])
-			return false;
-	return true;
 }
 
 void names_world_fini(struct names_world *w)

@@ -54,9 +54,8 @@ struct names_world {
 	const char *driver;
 	struct names_namespace *namespaces;
 	struct names_entry *queue;
-	bool synced[NAMES_SOURCES]; /* its list was complete once */
-	uint64_t slices_version;    /* that the watch of slices has reached */
-	bool is_listing_slices;     /* their versions come in no order */
+	uint64_t slices_version; /* that the watch of slices has reached */
+	bool is_listing_slices;  /* their versions come in no order */
 };
 
 /* No calls may be under way. */
@@ -68,7 +67,6 @@ void names_world_event(struct names_world *w, enum names_source source, enum kub
 	const json_t *object);
 void names_world_synced(
 	struct names_world *w, enum names_source source, const char *resource_version);
-bool names_world_is_synced(const struct names_world *w);
 
 /* Marks the entry as dirty, and queues it. */
 void names_world_touch(struct names_world *w, struct names_entry *entry);

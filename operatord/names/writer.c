@@ -20,7 +20,6 @@
 #include "common/kube/kube_event.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
-#include "operatord/leader/controller.h"
 
 #define MAX_CALLS       16 /* no round begins while so many are under way */
 #define MAX_ROUND_CALLS 32
@@ -48,7 +47,7 @@ static struct names_call *call_new(struct names_writer *w, struct names_entry *e
 	struct names_call *call = NEW(struct names_call, .writer = w, .entry = entry);
 
 	DL_APPEND(w->calls, call);
-	w->n_calls++;
+	w->controller->n_calls++;
 	entry->n_calls++;
 	return call;
 }
@@ -58,7 +57,7 @@ static void call_free(struct names_call *call)
 	struct names_writer *w = call->writer;
 
 	DL_DELETE(w->calls, call);
-	w->n_calls--;
+	w->controller->n_calls--;
 	call->entry->n_calls--;
 	names_world_touch(w->world, call->entry);
 	free(call->deleted);
@@ -72,7 +71,7 @@ static void call_end(struct names_call *call, enum names_target target, bool has
 	w->counts[target].failed += has_failed;
 	w->counts[target].succeeded += !has_failed;
 	call_free(call);
-	w->ended(w->ctx);
+	controller_call_ended(w->controller);
 }
 
 static void log_service(enum log_level level, const struct names_entry *entry,
@@ -89,18 +88,12 @@ static void slice_failed(struct names_call *call, const struct kube_error *error
 {
 	struct names_writer *w = call->writer;
 	struct names_entry *entry = call->entry;
-	const uint64_t now = now_ms();
 
 	if (error->status == 404 || error->status == 409)
 		return; /* the slice has changed, which the watch reports */
-	if (controller_is_server_failure(error)) {
-		kube_log_retry(w->kube, error, "cannot write an EndpointSlice; retrying");
-		if (now >=
-			w->not_before_ms) /* else it is one of several that failed together */
-			w->not_before_ms =
-				now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
+	if (controller_back_off(
+		    w->controller, error, "cannot write an EndpointSlice; retrying"))
 		return;
-	}
 	log_service(LOG_DEBUG, entry, "an EndpointSlice was refused", error->err.message);
 	/* the admission policy may not have seen a new annotation yet, so the first refusals are not reported */
 	if (entry->repeats > 1 || entry->refusal) {
@@ -123,7 +116,7 @@ static void on_slice_written(void *ctx, const struct kube_error *error, const js
 	else
 		entry->expected = MAX(entry->expected, version);
 	if (!error)
-		call->writer->attempts = 0;
+		call->writer->controller->attempts = 0;
 	call_end(call, NAMES_TARGET_SLICE, error != NULL);
 }
 
@@ -158,7 +151,8 @@ static void start_slice_step(
 
 	if (step->n_members == 0) {
 		call->deleted = xstrdup_opt(name);
-		call->call = kube_delete(w->kube, path, NULL, version, on_slice_written, call);
+		call->call = kube_delete(
+			w->controller->kube, path, NULL, version, on_slice_written, call);
 		return;
 	}
 	request.body = slice = names_step_encode(step, entry->service);
@@ -168,7 +162,7 @@ static void start_slice_step(
 		patch = encode_patch(slice, version);
 		request.body = patch;
 	}
-	call->call = kube_start(w->kube, &request, on_slice_written, call);
+	call->call = kube_start(w->controller->kube, &request, on_slice_written, call);
 }
 
 /* Returns without writing if the round is a repetition that has to wait. */
@@ -217,7 +211,7 @@ static void send_report(struct names_writer *w, struct names_entry *entry, bool 
 		.uid = entry->service->uid,
 		.is_warning = is_warning,
 		.controller = OPERATOR_FIELD_MANAGER,
-		.instance = w->election->identity,
+		.instance = w->controller->election.identity,
 		.reason = reason,
 		.action = "Reconcile",
 		.note = note};
@@ -225,7 +219,7 @@ static void send_report(struct names_writer *w, struct names_entry *entry, bool 
 
 	if (is_warning)
 		log_service(LOG_WARN, entry, "a Service has a problem", note);
-	call->call = event_send(w->kube, &event, on_reported, call);
+	call->call = event_send(w->controller->kube, &event, on_reported, call);
 }
 
 struct problem {
@@ -311,8 +305,6 @@ uint64_t names_writer_run(struct names_writer *w)
 	struct names_entry *entry, *following;
 	uint64_t next = UINT64_MAX;
 
-	if (w->world->queue && start < w->not_before_ms)
-		return w->not_before_ms;
 	DL_FOREACH_SAFE(w->world->queue, entry, following)
 	{
 		const uint64_t now = now_ms();
@@ -321,9 +313,9 @@ uint64_t names_writer_run(struct names_writer *w)
 			next = MIN(next, turn_of(w, entry));
 			continue;
 		}
-		if (w->n_calls >= MAX_CALLS || !w->election->held)
+		if (w->controller->n_calls >= MAX_CALLS || !w->controller->election.held)
 			return UINT64_MAX;
-		if (!election_holds(w->election))
+		if (!election_holds(&w->controller->election))
 			return now + PACE_MS; /* a late renewal ends this without a callback */
 		if (now - start >= MAX_RUN_MS)
 			return now;

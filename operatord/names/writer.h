@@ -6,7 +6,7 @@
  * a Service has none.
  */
 
-#include "operatord/leader/election.h"
+#include "operatord/leader/controller.h"
 #include "operatord/names/world.h"
 
 enum names_target { NAMES_TARGET_SLICE, NAMES_TARGET_EVENT, NAMES_TARGETS };
@@ -14,16 +14,10 @@ enum names_target { NAMES_TARGET_SLICE, NAMES_TARGET_EVENT, NAMES_TARGETS };
 struct names_call;
 
 struct names_writer {
-	struct kube *kube;
+	struct controller *controller;
 	struct names_world *world;
-	const struct election *election;
-	void (*ended)(void *ctx); /* a call is over: run again */
-	void *ctx;
 
 	struct names_call *calls; /* under way */
-	size_t n_calls;
-	uint64_t not_before_ms; /* the server is in trouble */
-	unsigned attempts;      /* its failures in a row */
 	struct {
 		uint64_t succeeded, failed;
 	} counts[NAMES_TARGETS];
