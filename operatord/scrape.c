@@ -100,21 +100,6 @@ static double short_of(const struct supply *s)
 	return (double)s->n_short;
 }
 
-static void put_free(const struct scraping *to)
-{
-	put_supplies(to, free_of, true);
-}
-
-static void put_retired(const struct scraping *to)
-{
-	put_supplies(to, retired_of, true);
-}
-
-static void put_short(const struct scraping *to)
-{
-	put_supplies(to, short_of, false);
-}
-
 #define FOR_EACH_NETWORK(config, network, to) \
 	JSON_FOR_EACH_MEMBER (config, network##_list, (to)->networks) \
 		JSON_FOR_EACH (network, network##_list)
@@ -170,7 +155,9 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 	const struct {
 		struct metric metric;
 		void (*put)(const struct scraping *to);
-		double value; /* without put: the only sample */
+		double (*of_supply)(const struct supply *s); /* or a sample for each supply */
+		bool once_per_range;
+		double value; /* with neither: the only sample */
 	} rows[] = {
 		{{"netclaim_operator_leader", METRIC_GAUGE, {}, "Whether this operator is the one that writes."},
 			.value = election_holds(&to->o->election)},
@@ -191,13 +178,13 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			.put = put_fields_hidden},
 		{{"netclaim_operator_addresses_free", METRIC_GAUGE, {"config", "pool", "family"},
 			 "Addresses of an address pool that no node has."},
-			.put = put_free},
+			.of_supply = free_of, .once_per_range = true},
 		{{"netclaim_operator_addresses_retired", METRIC_GAUGE, {"config", "pool", "family"},
 			 "Addresses of an address pool that are in no node's part, and that pods may still have."},
-			.put = put_retired},
+			.of_supply = retired_of, .once_per_range = true},
 		{{"netclaim_operator_addresses_exhausted_nodes", METRIC_GAUGE, {"config", "pool", "family"},
 			 "Nodes that lack addresses of an address pool, which has none left."},
-			.put = put_short},
+			.of_supply = short_of},
 		{{"netclaim_operator_network_nodes", METRIC_GAUGE, {"config", "network", "state"},
 			 "Nodes that a network selects, and those of them that offer it."},
 			.put = put_network_nodes},
@@ -220,6 +207,8 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 		metric_put_head(to->out, to->metric);
 		if (rows[i].put)
 			rows[i].put(to);
+		else if (rows[i].of_supply)
+			put_supplies(to, rows[i].of_supply, rows[i].once_per_range);
 		else
 			metric_put(to->out, to->metric, NULL, rows[i].value);
 	}
