@@ -10,40 +10,6 @@
 
 /* --- owners ------------------------------------------------------------------------------- */
 
-struct arrays {
-	struct plan_node *nodes;
-	struct row **rows; /* of nodes */
-	size_t n_nodes;
-	struct plan_config *configs;
-	struct config **owners; /* of configs */
-	size_t n_configs;
-};
-
-static void fill(struct arrays *a, struct world *w)
-{
-	const size_t n_rows = HASH_COUNT(w->rows) + 1, n_configs = HASH_COUNT(w->configs) + 1;
-
-	*a = (struct arrays){
-		.nodes = xcalloc(n_rows, sizeof(*a->nodes)),
-		.rows = xcalloc(n_rows, sizeof(struct row *)),
-		.configs = xcalloc(n_configs, sizeof(*a->configs)),
-		.owners = xcalloc(n_configs, sizeof(struct config *)),
-	};
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		if (row->is_node) {
-			a->rows[a->n_nodes] = row;
-			a->nodes[a->n_nodes++].labels = &row->labels;
-		}
-	FOR_EACH_CLUSTER_CONFIG(c, w)
-	{
-		c->mistake = NULL;
-		a->owners[a->n_configs] = c;
-		a->configs[a->n_configs++] = (struct plan_config){.created = c->created,
-			.name = c->name,
-			.selector = c->invalid ? NULL : &c->selector};
-	}
-}
-
 /* A node that is off loses its NodeConfig, and with that its ranges and its report of addresses in use. */
 static void set_owner(struct row *row, struct config *c)
 {
@@ -56,31 +22,38 @@ static void set_owner(struct row *row, struct config *c)
 		row->owner->mistake = row->variant->mistake;
 }
 
-static void apply(const struct arrays *a, struct world *w)
-{
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		set_owner(row, NULL);
-	for (size_t i = 0; i < a->n_nodes; i++)
-		if (a->nodes[i].owner != PLAN_NONE)
-			set_owner(a->rows[i], a->owners[a->nodes[i].owner]);
-	for (size_t i = 0; i < a->n_configs; i++) {
-		const size_t node = a->configs[i].contested;
-
-		a->owners[i]->contested = node == PLAN_NONE ? NULL : a->rows[node];
-	}
-}
-
 static void find_owners(struct world *w)
 {
-	struct arrays a;
+	const size_t max_nodes = HASH_COUNT(w->rows) + 1,
+		     max_configs = HASH_COUNT(w->configs) + 1;
+	cleanup_free struct plan_node *nodes = xcalloc(max_nodes, sizeof(*nodes));
+	cleanup_free struct row **rows = xcalloc(max_nodes, sizeof(struct row *));
+	cleanup_free struct plan_config *configs = xcalloc(max_configs, sizeof(*configs));
+	cleanup_free struct config **owners = xcalloc(max_configs, sizeof(struct config *));
+	size_t n_nodes = 0, n_configs = 0;
 
-	fill(&a, w);
-	plan_owners(a.nodes, a.n_nodes, a.configs, a.n_configs);
-	apply(&a, w);
-	free(a.nodes);
-	free(a.rows);
-	free(a.configs);
-	free(a.owners);
+	for (struct row *row = w->rows; row; row = row->hh.next) {
+		set_owner(row, NULL);
+		if (row->is_node) {
+			rows[n_nodes] = row;
+			nodes[n_nodes++].labels = &row->labels;
+		}
+	}
+	FOR_EACH_CLUSTER_CONFIG(c, w)
+	{
+		c->mistake = NULL;
+		owners[n_configs] = c;
+		configs[n_configs++] = (struct plan_config){.created = c->created,
+			.name = c->name,
+			.selector = c->invalid ? NULL : &c->selector};
+	}
+	plan_owners(nodes, n_nodes, configs, n_configs);
+	for (size_t i = 0; i < n_nodes; i++)
+		if (nodes[i].owner != PLAN_NONE)
+			set_owner(rows[i], owners[nodes[i].owner]);
+	for (size_t i = 0; i < n_configs; i++)
+		owners[i]->contested =
+			configs[i].contested == PLAN_NONE ? NULL : rows[configs[i].contested];
 }
 
 static void share_fixed_addresses(struct world *w)
