@@ -52,6 +52,11 @@ enum outcome { OUTCOME_OPEN, OUTCOME_APPLIED, OUTCOME_FAILED };
 
 /* --- the result --------------------------------------------------------------------------- */
 
+static const json_t *config_status(const struct applied *a)
+{
+	return json_at(a->configs.objects, a->config_name, "status");
+}
+
 /* The condition RolledOut; NULL until the operator has seen the current generation. */
 static const json_t *current_rollout(const struct applied *a)
 {
@@ -67,23 +72,13 @@ static const json_t *current_rollout(const struct applied *a)
 /* A member of the ClusterConfig's status.nodes. */
 static json_int_t counted_nodes(const struct applied *a, const char *member)
 {
-	const json_t *config = json_object_get(a->configs.objects, a->config_name);
-	const json_t *nodes = json_object_get(json_object_get(config, "status"), "nodes");
-
-	return json_integer_value(json_object_get(nodes, member));
+	return json_integer_value(json_at(config_status(a), "nodes", member));
 }
 
 static size_t count_working(const struct applied *a)
 {
 	return a->n_reports[REPORT_APPLIED] + a->n_reports[REPORT_NO_ADDRESSES] +
 	       a->n_reports[REPORT_LACKS_NETWORK] + a->n_reports[REPORT_CUT_OFF];
-}
-
-static const json_t *network_statuses(const struct applied *a)
-{
-	return json_object_get(
-		json_object_get(json_object_get(a->configs.objects, a->config_name), "status"),
-		"networks");
 }
 
 static json_t *health_of(const struct applied *a, const json_t *network)
@@ -102,7 +97,7 @@ static enum outcome outcome_of_networks(const struct applied *a)
 {
 	enum outcome outcome = OUTCOME_APPLIED;
 
-	JSON_FOR_EACH (network, network_statuses(a)) {
+	JSON_FOR_EACH (network, json_object_get(config_status(a), "networks")) {
 		json_auto_t *health = health_of(a, network);
 
 		if (str_equal(text_at(health, "reason"), REASON_NO_POD))
@@ -233,7 +228,7 @@ static void print_failing_nodes(const struct applied *a)
 
 static bool has_failing_network(const struct applied *a)
 {
-	JSON_FOR_EACH (network, network_statuses(a))
+	JSON_FOR_EACH (network, json_object_get(config_status(a), "networks"))
 		if (json_object_get(network, "podsFailing"))
 			return true;
 	return false;
@@ -255,7 +250,7 @@ static void print_rollout(const struct applied *a)
 	else if (counted_nodes(a, "selected") == 0)
 		state = "selects no node: check its nodeSelector";
 	print_object("ClusterConfig", a->config_name, state, text_at(rollout, "message"));
-	JSON_FOR_EACH (network, network_statuses(a))
+	JSON_FOR_EACH (network, json_object_get(config_status(a), "networks"))
 		print_network(a, network);
 }
 
