@@ -17,20 +17,15 @@
 struct statctl_options {
 	const char *runtime_dir;
 	const char *output; /* NULL: not specified */
-	const char *sort, *pod, *pool, *manager;
-	const char *driver; /* NULL: not specified */
-	const char *node, *sysfs_root;
-	int64_t wait_s, sample;
-	bool cluster, takes_last_device;
-	bool or_unconfigured, watch, reconnect, methods, policy, expand, strict, from_stdin;
+	bool methods;
+	struct request request;       /* run() completes it; here driver is NULL if not specified */
 	struct multus_options multus; /* its claims are those of --claim */
 	struct output_settings settings;
-	bool isolates_namespaces;
 };
 
 #define DEFAULTS                                                                               \
 	{                                                                                      \
-		.runtime_dir = "/run/netclaim", .sample = DEFAULT_SAMPLE,                      \
+		.runtime_dir = "/run/netclaim", .request.sample = DEFAULT_SAMPLE,              \
 		.settings = {.color = "auto"},                                                 \
 		.multus = {.kubelet_dir = "/var/lib/kubelet"}                                  \
 	}
@@ -42,38 +37,38 @@ struct statctl_options {
 static const struct cli_option options_table[] = {
 	{OPTION('o', "output", output, CLI_TEXT, "FORMAT", "the output format, by default a table"),
 		.choices = "table|wide|json|yaml|name|svg"},
-	{OPTION(0, "sort", sort, CLI_TEXT, "COLUMN", "sort the rows by this column")},
-	{OPTION(0, "pod", pod, CLI_TEXT, "POD", "show only the rows of this pod; for multus, the file with the pod")},
+	{OPTION(0, "sort", request.sort, CLI_TEXT, "COLUMN", "sort the rows by this column")},
+	{OPTION(0, "pod", request.pod, CLI_TEXT, "POD", "show only the rows of this pod; for multus, the file with the pod")},
 	{OPTION(0, "claim", multus.claims, CLI_PATHS, "CLAIM",
 		"show only the rows of this claim; for multus, a file with claims")},
-	{OPTION(0, "pool", pool, CLI_TEXT, "POOL", "show only the rows of this pool")},
-	{OPTION(0, "manager", manager, CLI_TEXT, "TYPE", "show only the rows of this type of device manager")},
-	{OPTION(0, "driver", driver, CLI_TEXT, "NAME",
+	{OPTION(0, "pool", request.pool, CLI_TEXT, "POOL", "show only the rows of this pool")},
+	{OPTION(0, "manager", request.manager, CLI_TEXT, "TYPE", "show only the rows of this type of device manager")},
+	{OPTION(0, "driver", request.driver, CLI_TEXT, "NAME",
 		"the driver whose parameters are meant, by default " CONFIG_DEFAULT_DRIVER)},
-	{OPTION(0, "policy", policy, CLI_FLAG, NULL, "print the limits of the pools as a ValidatingAdmissionPolicy")},
-	{OPTION(0, "expand", expand, CLI_FLAG, NULL, "print the long form of networks, and their classes")},
-	{OPTION(0, "strict", strict, CLI_FLAG, NULL, "make check fail for a warning, too")},
-	{OPTION(0, "from-stdin", from_stdin, CLI_FLAG, NULL, "read each FILE from standard input, after a line with its size")},
-	{OPTION('w', "watch", watch, CLI_FLAG, NULL, "show the rows and then each change; for traffic, show rates")},
-	{OPTION(0, "reconnect", reconnect, CLI_FLAG, NULL,
+	{OPTION(0, "policy", request.policy, CLI_FLAG, NULL, "print the limits of the pools as a ValidatingAdmissionPolicy")},
+	{OPTION(0, "expand", request.expand, CLI_FLAG, NULL, "print the long form of networks, and their classes")},
+	{OPTION(0, "strict", request.strict, CLI_FLAG, NULL, "make check fail for a warning, too")},
+	{OPTION(0, "from-stdin", request.from_stdin, CLI_FLAG, NULL, "read each FILE from standard input, after a line with its size")},
+	{OPTION('w', "watch", request.watch, CLI_FLAG, NULL, "show the rows and then each change; for traffic, show rates")},
+	{OPTION(0, "reconnect", request.reconnect, CLI_FLAG, NULL,
 		"keep watching when statd restarts, and show the rows again")},
-	{OPTION(0, "wait", wait_s, CLI_UINT, "SECONDS",
+	{OPTION(0, "wait", request.wait_s, CLI_UINT, "SECONDS",
 		 "wait at most this long until the node is serving, or has settled"),
 		.max = 86400},
-	{OPTION(0, "or-unconfigured", or_unconfigured, CLI_FLAG, NULL,
+	{OPTION(0, "or-unconfigured", request.or_unconfigured, CLI_FLAG, NULL,
 		"a node without a configuration ends the wait, too")},
-	{OPTION(0, "cluster", cluster, CLI_FLAG, NULL, "work on a cluster, through the kubectl plugin that has started statctl")},
-	{OPTION(0, "node", node, CLI_TEXT, "NODE", "with --cluster: the node to plan for, to test on, or to report on")},
-	{OPTION(0, "sample", sample, CLI_UINT, "NODES", "on how many nodes test tries each network"), .min = 1, .max = MAX_OWN_PODS},
-	{OPTION(0, "last-device", takes_last_device, CLI_FLAG, NULL, "let test take a node's last free device of a network")},
-	{OPTION(0, "sysfs-root", sysfs_root, CLI_PATH, "DIR", "where plan finds the host's sysfs")},
+	{OPTION(0, "cluster", request.cluster, CLI_FLAG, NULL, "work on a cluster, through the kubectl plugin that has started statctl")},
+	{OPTION(0, "node", request.node, CLI_TEXT, "NODE", "with --cluster: the node to plan for, to test on, or to report on")},
+	{OPTION(0, "sample", request.sample, CLI_UINT, "NODES", "on how many nodes test tries each network"), .min = 1, .max = MAX_OWN_PODS},
+	{OPTION(0, "last-device", request.takes_last_device, CLI_FLAG, NULL, "let test take a node's last free device of a network")},
+	{OPTION(0, "sysfs-root", request.sysfs_root, CLI_PATH, "DIR", "where plan finds the host's sysfs")},
 	{OPTION(0, "nad", multus.definitions, CLI_PATHS, "FILE", "a file with NetworkAttachmentDefinitions")},
 	{OPTION(0, "slice", multus.slices, CLI_PATHS, "FILE", "a file with ResourceSlices")},
 	{OPTION(0, "pod-resources", multus.pod_resources, CLI_PATH, "FILE",
 		"the answer of the kubelet's pod-resources API, or its socket")},
 	{OPTION(0, "checkpoint", multus.checkpoint, CLI_PATH, "FILE", "the checkpoint of the kubelet's device manager")},
 	{OPTION('n', "namespace", multus.namespace, CLI_TEXT, "NAME", "the namespace of the pod, or of objects that name none; without the option it is default")},
-	{OPTION(0, "namespace-isolation", isolates_namespaces, CLI_FLAG, NULL,
+	{OPTION(0, "namespace-isolation", request.isolates_namespaces, CLI_FLAG, NULL,
 		"make convert limit each network to its definition's namespace")},
 	{OPTION(0, "kubeconfig", multus.kubeconfig, CLI_PATH, "FILE", "how to reach the API server, by default as kubectl")},
 	{OPTION(0, "kubelet-dir", multus.kubelet_dir, CLI_PATH, "DIR", "the kubelet's directory")},
@@ -129,37 +124,20 @@ static enum output_format format_of(const struct statctl_options *o, const struc
 static int run(const struct command *command, const struct statctl_options *o, char *const *operands)
 {
 	const struct strlist *claims = &o->multus.claims;
-	const struct request request = {
-		.format = format_of(o, command),
-		.operands = operands,
-		.wait_s = o->wait_s,
-		.or_unconfigured = o->or_unconfigured,
-		.sort = o->sort,
-		.pod = o->pod,
-		.claim = claims->n ? claims->v[claims->n - 1] : NULL,
-		.pool = o->pool,
-		.manager = o->manager,
-		.driver = o->driver ? o->driver : CONFIG_DEFAULT_DRIVER,
-		.is_driver_given = o->driver != NULL,
-		.policy = o->policy,
-		.expand = o->expand,
-		.strict = o->strict,
-		.from_stdin = o->from_stdin,
-		.watch = o->watch,
-		.reconnect = o->reconnect,
-		.cluster = o->cluster,
-		.node = o->node,
-		.sysfs_root = o->sysfs_root,
-		.sample = o->sample,
-		.takes_last_device = o->takes_last_device,
-		.multus = &o->multus,
-		.isolates_namespaces = o->isolates_namespaces,
-	};
+	struct request request = o->request;
 	struct err err = ERR_INIT;
 	struct statctl s;
 	int status;
 
-	if (o->cluster || o->from_stdin)
+	request.format = format_of(o, command);
+	request.operands = operands;
+	request.claim = claims->n ? claims->v[claims->n - 1] : NULL;
+	request.is_driver_given = request.driver != NULL;
+	if (!request.driver)
+		request.driver = CONFIG_DEFAULT_DRIVER;
+	request.multus = &o->multus;
+
+	if (request.cluster || request.from_stdin)
 		own_limits_set();
 	statctl_init(&s, o->runtime_dir);
 	status = command->run(&s, &request, &err);
@@ -172,36 +150,37 @@ static int run(const struct command *command, const struct statctl_options *o, c
 /* Returns EXIT_USAGE if the command does not have an option that was given. */
 static int check_options(const struct command *command, const struct statctl_options *o)
 {
+	const struct request *r = &o->request;
 	const struct {
 		const char *name;
 		bool is_given;
 		unsigned options; /* the command must have one of them */
 	} given[] = {
-		{"wait", o->wait_s > 0, OPTION_WAIT},
-		{"or-unconfigured", o->or_unconfigured, OPTION_STATUS},
-		{"sort", o->sort != NULL, OPTION_SORT},
-		{"pod", o->pod != NULL, OPTION_FILTER | OPTION_MULTUS},
+		{"wait", r->wait_s > 0, OPTION_WAIT},
+		{"or-unconfigured", r->or_unconfigured, OPTION_STATUS},
+		{"sort", r->sort != NULL, OPTION_SORT},
+		{"pod", r->pod != NULL, OPTION_FILTER | OPTION_MULTUS},
 		{"claim", o->multus.claims.n > 0, OPTION_FILTER | OPTION_MULTUS},
-		{"pool", o->pool != NULL, OPTION_FILTER},
-		{"manager", o->manager != NULL, OPTION_FILTER},
-		{"driver", o->driver != NULL, OPTION_DRIVER},
-		{"policy", o->policy, OPTION_CHECK},
-		{"expand", o->expand, OPTION_CHECK},
-		{"strict", o->strict, OPTION_CHECK},
-		{"from-stdin", o->from_stdin, OPTION_CHECK | OPTION_CONVERT | OPTION_PLAN},
-		{"cluster", o->cluster, OPTION_CLUSTER},
-		{"node", o->node != NULL, OPTION_CLUSTER},
-		{"sample", o->sample != DEFAULT_SAMPLE, OPTION_TEST},
-		{"last-device", o->takes_last_device, OPTION_TEST},
-		{"sysfs-root", o->sysfs_root != NULL, OPTION_PLAN},
-		{"watch", o->watch, OPTION_WATCH},
-		{"reconnect", o->reconnect, OPTION_RECONNECT},
+		{"pool", r->pool != NULL, OPTION_FILTER},
+		{"manager", r->manager != NULL, OPTION_FILTER},
+		{"driver", r->driver != NULL, OPTION_DRIVER},
+		{"policy", r->policy, OPTION_CHECK},
+		{"expand", r->expand, OPTION_CHECK},
+		{"strict", r->strict, OPTION_CHECK},
+		{"from-stdin", r->from_stdin, OPTION_CHECK | OPTION_CONVERT | OPTION_PLAN},
+		{"cluster", r->cluster, OPTION_CLUSTER},
+		{"node", r->node != NULL, OPTION_CLUSTER},
+		{"sample", r->sample != DEFAULT_SAMPLE, OPTION_TEST},
+		{"last-device", r->takes_last_device, OPTION_TEST},
+		{"sysfs-root", r->sysfs_root != NULL, OPTION_PLAN},
+		{"watch", r->watch, OPTION_WATCH},
+		{"reconnect", r->reconnect, OPTION_RECONNECT},
 		{"nad", o->multus.definitions.n > 0, OPTION_MULTUS},
 		{"slice", o->multus.slices.n > 0, OPTION_MULTUS},
 		{"pod-resources", o->multus.pod_resources != NULL, OPTION_MULTUS},
 		{"checkpoint", o->multus.checkpoint != NULL, OPTION_MULTUS},
 		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK | OPTION_CONVERT | OPTION_TEST},
-		{"namespace-isolation", o->isolates_namespaces, OPTION_CONVERT},
+		{"namespace-isolation", r->isolates_namespaces, OPTION_CONVERT},
 		{"kubeconfig", o->multus.kubeconfig != NULL, OPTION_MULTUS},
 		{"generation", o->multus.release != NULL, OPTION_MULTUS},
 	};
@@ -229,9 +208,9 @@ static int check_command(
 		return usage_error("%s takes one operand only", command->name);
 	if (command->formats == 1u << OUTPUT_JSON && format != OUTPUT_JSON)
 		return usage_error("%s prints JSON only", command->name);
-	if (!((o->watch ? WATCH_FORMATS : command->formats) & 1u << format))
+	if (!((o->request.watch ? WATCH_FORMATS : command->formats) & 1u << format))
 		return usage_error("%s%s cannot print the format %s", command->name,
-			o->watch ? " --watch" : "", o->output);
+			o->request.watch ? " --watch" : "", o->output);
 	return check_options(command, o);
 }
 
