@@ -841,13 +841,9 @@ int check_planned_config(const struct request *request, struct planned_config *r
 
 int run_check(struct statctl *s UNUSED, const struct request *request, struct err *err)
 {
-	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID, "check needs a file, or - for standard input");
-		return RUN_USAGE;
-	}
-	if (request->policy && request->expand) {
-		(void)err_set(err, ERR_INVALID, "--policy and --expand exclude each other");
-		return RUN_USAGE;
-	}
+	if (!request->operands[0])
+		return wrong_usage(err, "check needs a file, or - for standard input");
+	if (request->policy && request->expand)
+		return wrong_usage(err, "--policy and --expand exclude each other");
 	return check_files(request, NULL);
 }

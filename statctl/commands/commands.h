@@ -50,6 +50,8 @@ struct request {
  * the command line is wrong. */
 #define RUN_USAGE (-2)
 typedef int command_run(struct statctl *s, const struct request *request, struct err *err);
+/* Fills err, and returns RUN_USAGE. */
+int wrong_usage(struct err *err, const char *text);
 
 /* Options that only some commands have. */
 enum command_option {

@@ -269,11 +269,8 @@ int run_convert(struct statctl *s UNUSED, const struct request *request, struct 
 		.options = {namespace, request->isolates_namespaces, &all.vf_resources}};
 	int status;
 
-	if (!request->operands[0]) {
-		(void)err_set(
-			err, ERR_INVALID, "convert needs a file, or - for the standard input");
-		return RUN_USAGE;
-	}
+	if (!request->operands[0])
+		return wrong_usage(err, "convert needs a file, or - for the standard input");
 	if (namespace && check_dns_label(namespace, err) < 0) {
 		(void)err_wrap(err, "--namespace");
 		return RUN_USAGE;

@@ -227,11 +227,9 @@ int run_devices(struct statctl *s, const struct request *request, struct err *er
 
 	if (output_table_sort(&table, NULL, 0, request->sort, err) < 0)
 		return RUN_USAGE;
-	if (request->watch && (request->claim || request->pod)) {
-		(void)err_set(err, ERR_INVALID,
+	if (request->watch && (request->claim || request->pod))
+		return wrong_usage(err,
 			"the changes of devices cannot be chosen by claim or pod; 'statctl allocations --watch' can");
-		return RUN_USAGE;
-	}
 	if (request->watch)
 		return watch_table(s, request, TABLE_DEVICES, err);
 	if (statctl_call(s, API_TABLE_LIST, &both, &rows, err) < 0)

@@ -158,11 +158,9 @@ int run_diagnose(struct statctl *s, const struct request *request, struct err *e
 	struct diagnosed_peer peer;
 	int status = -1;
 
-	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID,
-			"diagnose needs the name of a pod, command, claim or device");
-		return RUN_USAGE;
-	}
+	if (!request->operands[0])
+		return wrong_usage(
+			err, "diagnose needs the name of a pod, command, claim or device");
 	if (diagnosed_peer_parse(request->operands + 1, &peer, err) < 0)
 		return RUN_USAGE;
 	s->limit_ms = READ_MS;

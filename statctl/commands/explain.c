@@ -421,10 +421,9 @@ int run_explain(struct statctl *s, const struct request *request, struct err *er
 	struct err ignored;
 	int status = -1;
 
-	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID, "explain needs the name of a device, network, pool, claim or pod, or an IP address");
-		return RUN_USAGE;
-	}
+	if (!request->operands[0])
+		return wrong_usage(err,
+			"explain needs the name of a device, network, pool, claim or pod, or an IP address");
 	if (statctl_call(s, API_TABLE_LIST, &both, &f.rows, err) == 0 &&
 		statctl_call(s, API_STATUS, NULL, &f.status, err) == 0 &&
 		statctl_call(s, API_HISTORY, NULL, &f.history, err) == 0) {

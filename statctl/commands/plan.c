@@ -67,11 +67,9 @@ int run_plan(struct statctl *s, const struct request *request, struct err *err)
 
 	if (request->cluster)
 		relay_open();
-	if (!request->operands[0]) {
-		(void)err_set(err, ERR_INVALID,
+	if (!request->operands[0])
+		return wrong_usage(err,
 			"plan needs a file: the values of the chart, a ClusterConfig or a NodeConfig");
-		return RUN_USAGE;
-	}
 	status = check_planned_config(request, &planned);
 	if (status == EXIT_SUCCESS)
 		status = request->cluster

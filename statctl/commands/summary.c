@@ -10,11 +10,9 @@ int run_summary(struct statctl *s UNUSED, const struct request *request, struct 
 {
 	cleanup_summary struct summary summary = {};
 
-	if (!request->cluster) {
-		(void)err_set(err, ERR_INVALID,
+	if (!request->cluster)
+		return wrong_usage(err,
 			"summary is for a cluster: run 'kubectl netclaim summary', or 'statctl status' for this node");
-		return RUN_USAGE;
-	}
 	relay_open();
 	summary = summary_make();
 	if (request->format == OUTPUT_TABLE)
@@ -26,11 +24,9 @@ int run_summary(struct statctl *s UNUSED, const struct request *request, struct 
 
 int run_report(struct statctl *s, const struct request *request, struct err *err)
 {
-	if (output_is_terminal()) {
-		(void)err_set(err, ERR_INVALID,
+	if (output_is_terminal())
+		return wrong_usage(err,
 			"report writes a tar archive: run 'statctl report >netclaim-report.tar'");
-		return RUN_USAGE;
-	}
 	if (!request->cluster)
 		return archive_of_host(s, err);
 	relay_open();
