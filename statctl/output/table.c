@@ -104,9 +104,9 @@ static enum tint put_cell(
 	const char *const *text = member;
 
 	if (column->cell)
-		return column->cell(row, ctx, out);
+		return column->cell(member, ctx, out);
 	if (column->text)
-		column->text(row, out);
+		column->text(member, out);
 	else if (!column->number)
 		buf_puts(out, *text ? *text : "");
 	else if (number->set)

@@ -31,7 +31,8 @@ struct output_column {
 	output_text_cell *text;  /* instead of cell */
 	output_text_cell *brief; /* replaces both on a narrow terminal; may be NULL */
 	output_cell *sort_key;   /* replaces both for sorting; may be NULL */
-	size_t offset; /* with neither: where the row has a string or a number, which may be unset */
+	/* cell and text get this part of the row. With neither it is a string or a number, which may be unset. */
+	size_t offset;
 };
 #define COLUMN_TEXT(s, member) .offset = REC_POINTER_(s, member, char)
 #define COLUMN_INT(s, member)  .offset = REC_MEMBER_(s, member, struct rec_int), .number = true

@@ -115,33 +115,14 @@ static json_t *tree_of_rows(const struct test_rows *rows)
 
 /* --- for people --------------------------------------------------------------------------- */
 
-static enum tint put_check(
-	const struct test_row *row, enum test_subject subject, struct buf *out)
+#define CHECK_AT(subject) .offset = offsetof(struct test_row, checks[subject])
+
+static enum tint cell_check(const void *member, const void *ctx UNUSED, struct buf *out)
 {
-	const struct test_check *check = &row->checks[subject];
+	const struct test_check *check = member;
 
 	buf_puts(out, check->summary ? check->summary : "");
 	return has_result(check, CHECK_BAD) ? TINT_BAD : TINT_NONE;
-}
-
-static enum tint cell_address(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	return put_check(row, TEST_ADDRESS, out);
-}
-
-static enum tint cell_router(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	return put_check(row, TEST_ROUTER, out);
-}
-
-static enum tint cell_other_node(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	return put_check(row, TEST_OTHER_NODE, out);
-}
-
-static enum tint cell_mtu(const void *row, const void *ctx UNUSED, struct buf *out)
-{
-	return put_check(row, TEST_MTU, out);
 }
 
 static void print_table(const struct test_rows *rows)
@@ -149,10 +130,10 @@ static void print_table(const struct test_rows *rows)
 	static const struct output_column columns[] = {
 		{.heading = "NETWORK", COLUMN_TEXT(struct test_row, network)},
 		{.heading = "NODE", COLUMN_TEXT(struct test_row, node)},
-		{.heading = "ADDRESS", .cell = cell_address},
-		{.heading = "ROUTER", .cell = cell_router},
-		{.heading = "OTHER NODE", .cell = cell_other_node},
-		{.heading = "MTU", .cell = cell_mtu},
+		{.heading = "ADDRESS", .cell = cell_check, CHECK_AT(TEST_ADDRESS)},
+		{.heading = "ROUTER", .cell = cell_check, CHECK_AT(TEST_ROUTER)},
+		{.heading = "OTHER NODE", .cell = cell_check, CHECK_AT(TEST_OTHER_NODE)},
+		{.heading = "MTU", .cell = cell_check, CHECK_AT(TEST_MTU)},
 	};
 
 	output_table_print(
