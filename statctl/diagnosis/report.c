@@ -100,14 +100,11 @@ static json_t *tree_of(const struct device_report *reports, size_t n, const char
 
 static void print_checks(const struct device_report *r)
 {
-	static const enum tint tints[] = {
-		[CHECK_GOOD] = TINT_GOOD, [CHECK_NOT_MADE] = TINT_NONE, [CHECK_BAD] = TINT_BAD};
-
 	output_line(TINT_HEAD, "device %s%s%s", r->device, r->interface ? " as " : "",
 		r->interface ? r->interface : "");
 	LIST_FOR_EACH (const struct check, c, &r->checks)
 		output_field(c > r->checks.v && str_equal(c[-1].name, c->name) ? "" : c->name,
-			tints[c->result], "%s%s",
+			check_result_tints[c->result], "%s%s",
 			c->result == CHECK_NOT_MADE ? "not checked: " : "", c->text);
 }
 

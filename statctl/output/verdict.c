@@ -5,6 +5,8 @@
 
 const char *const check_result_names[] = {
 	[CHECK_NOT_MADE] = "not-checked", [CHECK_GOOD] = "good", [CHECK_BAD] = "bad", NULL};
+const enum tint check_result_tints[] = {
+	[CHECK_NOT_MADE] = TINT_NONE, [CHECK_GOOD] = TINT_GOOD, [CHECK_BAD] = TINT_BAD};
 
 RECORD(rec_check_verdict, struct check_verdict, "verdict", NULL, "the result of a check",
 	REC_ENUM(struct check_verdict, result, "result", REC_OPTIONAL, enum check_result,

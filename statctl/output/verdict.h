@@ -7,9 +7,11 @@
  */
 
 #include "common/record/rec.h"
+#include "statctl/output/output.h"
 
 enum check_result { CHECK_NOT_MADE, CHECK_GOOD, CHECK_BAD };
 extern const char *const check_result_names[]; /* as in JSON, and between statctl's processes */
+extern const enum tint check_result_tints[];
 
 /* Bad is worse than not checked, which is worse than good. */
 enum check_result check_result_worse(enum check_result a, enum check_result b);

@@ -96,8 +96,6 @@ static void print_pods(const struct strlist *pods, const char *what)
 
 static void print_head(const struct plan_subject *s)
 {
-	static const enum tint tints[] = {
-		[CHECK_NOT_MADE] = TINT_NONE, [CHECK_GOOD] = TINT_GOOD, [CHECK_BAD] = TINT_BAD};
 	cleanup_free char *fields = format_strings(&s->fields);
 	cleanup_buf struct buf head = BUF_INIT;
 
@@ -111,7 +109,7 @@ static void print_head(const struct plan_subject *s)
 	else if (s->stays && plan_subject_result(s) == CHECK_BAD)
 		buf_puts(&head,
 			"; it selects no node: compare its nodeSelector with 'kubectl get nodes --show-labels'");
-	output_line(tints[plan_subject_result(s)], "%s", head.data);
+	output_line(check_result_tints[plan_subject_result(s)], "%s", head.data);
 }
 
 static void print_subject(const struct plan_subject *s)

@@ -174,8 +174,6 @@ static void print_reasons(
 
 void test_report_print(const struct test_rows *rows, bool is_cluster, enum output_format format)
 {
-	static const enum tint tints[] = {
-		[CHECK_GOOD] = TINT_GOOD, [CHECK_NOT_MADE] = TINT_NONE, [CHECK_BAD] = TINT_BAD};
 	cleanup_free char *last_line = test_report_last_line(rows, is_cluster);
 
 	if (format != OUTPUT_TABLE) {
@@ -186,5 +184,5 @@ void test_report_print(const struct test_rows *rows, bool is_cluster, enum outpu
 	output_blank();
 	print_reasons(rows, CHECK_NOT_MADE, "Not tested");
 	print_reasons(rows, CHECK_BAD, "Failed");
-	output_line(tints[test_report_result(rows)], "%s", last_line);
+	output_line(check_result_tints[test_report_result(rows)], "%s", last_line);
 }

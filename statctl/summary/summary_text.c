@@ -23,11 +23,9 @@ static bool is_good(const struct summary_part *part)
 
 static void print_part(const char *label, const struct summary_part *part)
 {
-	static const enum tint tints[] = {
-		[CHECK_NOT_MADE] = TINT_NONE, [CHECK_GOOD] = TINT_GOOD, [CHECK_BAD] = TINT_BAD};
 	const enum check_result result = part->verdict.result.v;
 
-	output_field(label, tints[result], "%s%s",
+	output_field(label, check_result_tints[result], "%s%s",
 		result == CHECK_NOT_MADE && !part->is_in_progress ? "not checked: " : "",
 		part->verdict.reason);
 }
