@@ -45,8 +45,7 @@ struct checking {
 	size_t n_configs;
 	struct strlist driver_names; /* of the configurations */
 	const char *driver;          /* whose claims and classes are checked */
-	struct manifest *files;
-	size_t n_files;
+	struct REC_LIST(struct manifest) files;
 	json_t *classes; /* all DeviceClasses, by name */
 	json_t *of_networks; /* the same for those that networks stand for */
 	struct known_pools pools;
@@ -63,8 +62,7 @@ struct checking {
 	json_t *objects; /* the result for -o json and -o yaml */
 	size_t n_objects;
 	bool is_unreadable; /* a file */
-	struct node_ranges *nodes; /* the NodeConfigs so far */
-	size_t n_nodes;
+	struct REC_LIST(struct node_ranges) nodes; /* the NodeConfigs so far */
 	/* Of all of these. Set i has those of 2^i nodes or of none, so that a span is copied only log n times. */
 	struct ip_set ranges[32];
 };
@@ -205,8 +203,7 @@ static void read_file(struct checking *c, const char *path)
 	for (const struct manifest_object *o = m.objects; o < m.objects + m.n_objects; o++)
 		if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0 || may_be_values(o))
 			add_config(c, &m, o);
-	c->files = xrealloc(c->files, c->n_files + 1, sizeof(m));
-	c->files[c->n_files++] = m;
+	LIST_ADD(&c->files, m);
 }
 
 static void choose_driver(struct checking *c)
@@ -226,7 +223,7 @@ static void choose_driver(struct checking *c)
 /* Must follow choose_driver(), because a class is read with only that driver's parameters. */
 static void add_classes(struct checking *c)
 {
-	for (const struct manifest *m = c->files; m < c->files + c->n_files; m++)
+	LIST_FOR_EACH (const struct manifest, m, &c->files)
 		for (const struct manifest_object *o = m->objects; o < m->objects + m->n_objects; o++)
 			if (claim_form_applies(o) && strcmp(o->kind, "DeviceClass") == 0)
 				add_class(c, m, o);
@@ -532,14 +529,16 @@ static void check_node_groups(const struct doc *doc, json_t *of_node, struct str
 static void report_overlap(const struct checking *c, const struct doc *doc, const struct node_ranges *node,
 	struct strlist *warnings)
 {
-	for (size_t i = 0; i < c->n_nodes; i++) {
-		cleanup_ip_set struct ip_set both = ip_set_common(&node->ranges, &c->nodes[i].ranges);
+	for (size_t i = 0; i < c->nodes.n; i++) {
+		cleanup_ip_set struct ip_set both =
+			ip_set_common(&node->ranges, &c->nodes.v[i].ranges);
 		char span[IP_SPAN_TEXT_SIZE];
 
-		if (both.n == 0 || strcmp(node->name, c->nodes[i].name) == 0)
+		if (both.n == 0 || strcmp(node->name, c->nodes.v[i].name) == 0)
 			continue;
-		strlist_printf(warnings, "%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
-			doc_name(doc), c->nodes[i].name, ip_span_format(&both.v[0], span));
+		strlist_printf(warnings,
+			"%s: spec.addressPools: the ranges overlap with those of node %s at %s, so two pods can get the same address: give each node its own rangeStart and rangeEnd, or set nodeLocal if their networks are separate",
+			doc_name(doc), c->nodes.v[i].name, ip_span_format(&both.v[0], span));
 		return;
 	}
 }
@@ -560,13 +559,12 @@ static void check_overlap(struct checking *c, const struct doc *doc, const json_
 	if (overlaps)
 		report_overlap(c, doc, &node, warnings);
 	ip_set_add(&joined, &node.ranges);
-	for (; c->n_nodes >> level & 1; level++) {
+	for (; c->nodes.n >> level & 1; level++) {
 		ip_set_add(&joined, &c->ranges[level]);
 		ip_set_fini(&c->ranges[level]);
 	}
 	c->ranges[level] = joined;
-	c->nodes = xrealloc(c->nodes, c->n_nodes + 1, sizeof(node));
-	c->nodes[c->n_nodes++] = node;
+	LIST_ADD(&c->nodes, node);
 }
 
 static void check_node_or_group(struct checking *c, const struct doc *doc, const struct manifest_object *o, struct strlist *warnings)
@@ -794,9 +792,9 @@ static int check_files(const struct request *request, struct planned_config *pla
 	choose_driver(&c);
 	add_classes(&c);
 	known_pools_find_classes(&c.pools, c.classes, c.driver);
-	for (size_t i = 0; i < c.n_files; i++)
-		for (size_t k = 0; k < c.files[i].n_objects; k++)
-			check_object(&c, &c.files[i], &c.files[i].objects[k]);
+	for (size_t i = 0; i < c.files.n; i++)
+		for (size_t k = 0; k < c.files.v[i].n_objects; k++)
+			check_object(&c, &c.files.v[i], &c.files.v[i].objects[k]);
 	c.has_warned = c.pools.unknown.n > 0 || c.has_warned;
 	print(&c);
 	c.is_refused |= request->strict && c.has_warned;
@@ -808,11 +806,11 @@ static int check_files(const struct request *request, struct planned_config *pla
 		fputs("statctl: the files have no object that netclaim reads\n", stderr);
 		status = EXIT_USAGE;
 	}
-	for (size_t i = 0; i < c.n_nodes; i++) {
-		free(c.nodes[i].name);
-		ip_set_fini(&c.nodes[i].ranges);
+	for (size_t i = 0; i < c.nodes.n; i++) {
+		free(c.nodes.v[i].name);
+		ip_set_fini(&c.nodes.v[i].ranges);
 	}
-	free(c.nodes);
+	free(c.nodes.v);
 	for (size_t i = 0; i < ARRAY_SIZE(c.ranges); i++)
 		ip_set_fini(&c.ranges[i]);
 	json_decref(c.classes);
@@ -828,9 +826,9 @@ static int check_files(const struct request *request, struct planned_config *pla
 	json_decref(c.others);
 	skipped_fini(&c.skipped);
 	known_pools_fini(&c.pools);
-	for (size_t i = 0; i < c.n_files; i++)
-		manifest_fini(&c.files[i]);
-	free(c.files);
+	for (size_t i = 0; i < c.files.n; i++)
+		manifest_fini(&c.files.v[i]);
+	free(c.files.v);
 	return status;
 }
 

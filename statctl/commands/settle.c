@@ -13,10 +13,9 @@
 
 static bool can_prepare(const struct status_result *r)
 {
-	for (size_t i = 0; i < r->peers.n; i++)
-		if (str_equal(r->peers.v[i].role, "draplugind"))
-			return r->peers.v[i].pid.set;
-	return false;
+	const struct status_peer *plugin = LIST_FIND(&r->peers, role, "draplugind");
+
+	return plugin && plugin->pid.set;
 }
 
 /* 0: settled, which a node without statd is, too. 1: not yet, err has the reason. */

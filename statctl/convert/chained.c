@@ -58,13 +58,9 @@ static bool is_raised_by_all(const struct link_sysctl *sysctl)
 		"arp_filter", "arp_ignore", "arp_notify", "log_martians", "proxy_arp",
 		"route_localnet", "rp_filter"};
 
-	if (!str_equal(sysctl->parameter, "interfaceSysctlIPv4") ||
-		!str_equal(sysctl->interface, "all"))
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(leaves); i++)
-		if (str_equal(sysctl->leaf, leaves[i]))
-			return true;
-	return false;
+	return str_equal(sysctl->parameter, "interfaceSysctlIPv4") &&
+	       str_equal(sysctl->interface, "all") &&
+	       str_is_one_of(sysctl->leaf, leaves, ARRAY_SIZE(leaves));
 }
 
 static void read_sysctl(const struct section *s, const char *key, const char *value)

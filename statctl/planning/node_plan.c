@@ -36,10 +36,9 @@ struct node_planning {
 
 static struct check_verdict *new_verdict(enum check_result result, const char *reason)
 {
-	struct check_verdict *verdict = xcalloc(1, sizeof(*verdict));
+	const struct check_verdict made = check_verdict_make(result, reason);
 
-	*verdict = check_verdict_make(result, reason);
-	return verdict;
+	return xmemdup(&made, sizeof(made));
 }
 
 static void replace_verdict(

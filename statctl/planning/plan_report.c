@@ -254,11 +254,10 @@ void plan_report_add_node(struct plan_report *report, const struct planned_node 
 	add_pools(report, node);
 	LIST_FOR_EACH (struct plan_subject, subject, &report->subjects)
 		has_subject |= add_subject_of_node(subject, node);
-	if (!node->plan && !has_subject)
+	if (node->plan)
+		add_unchecked(&report->findings, &node->plan->unchecked, node->name);
+	else if (!has_subject)
 		plan_findings_add(&report->findings, CHECK_NOT_MADE, node->failure, node->name);
-	if (!node->plan)
-		return;
-	add_unchecked(&report->findings, &node->plan->unchecked, node->name);
 }
 
 /* --- the result --------------------------------------------------------------------------- */
