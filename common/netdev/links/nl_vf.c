@@ -62,17 +62,20 @@ static const struct number {
 	[VF_TRUST] = {"trust", IFLA_VF_TRUST, 1, rtnl_link_vf_set_trust},
 };
 
+/* The attribute's payload; NULL if the attribute is missing, or has fewer bytes. */
+static const void *payload_of(const struct nlattr *attr, size_t size)
+{
+	return attr && nla_len(attr) >= (int)size ? nla_data(attr) : NULL;
+}
+
 /* The list has one entry in the kernels there are; it has the protocol, and IFLA_VF_VLAN, for
  * older readers, does not. */
 static bool read_vlan_list(const struct nlattr *list, struct sought *s)
 {
-	const struct nlattr *attr = nl_find_in(list, IFLA_VF_VLAN_INFO);
-	const struct ifla_vf_vlan_info *info;
+	const struct ifla_vf_vlan_info *info =
+		payload_of(nl_find_in(list, IFLA_VF_VLAN_INFO), sizeof(*info));
 
-	if (!attr || nla_len(attr) < (int)sizeof(*info))
-		return false;
-	info = nla_data(attr);
-	if (info->vf != s->vf)
+	if (!info || info->vf != s->vf)
 		return false;
 	s->port.vlan = (struct vf_vlan){.id = (uint16_t)info->vlan,
 		.qos = (uint8_t)info->qos,
@@ -82,12 +85,9 @@ static bool read_vlan_list(const struct nlattr *list, struct sought *s)
 
 static bool read_vlan(const struct nlattr *attr, struct sought *s)
 {
-	const struct ifla_vf_vlan *vlan;
+	const struct ifla_vf_vlan *vlan = payload_of(attr, sizeof(*vlan));
 
-	if (!attr || nla_len(attr) < (int)sizeof(*vlan))
-		return false;
-	vlan = nla_data(attr);
-	if (vlan->vf != s->vf)
+	if (!vlan || vlan->vf != s->vf)
 		return false;
 	s->port.vlan = (struct vf_vlan){
 		.id = (uint16_t)vlan->vlan, .qos = (uint8_t)vlan->qos, .proto = ETH_P_8021Q};
@@ -97,12 +97,9 @@ static bool read_vlan(const struct nlattr *attr, struct sought *s)
 static void read_number(const struct nlattr *attr, enum vf_number which, struct vf_port *ret)
 {
 	const size_t at = numbers[which].at;
-	const uint32_t *words;
+	const uint32_t *words = payload_of(attr, (at + 1) * sizeof(*words));
 
-	if (!attr || nla_len(attr) < (int)((at + 1) * sizeof(*words)))
-		return;
-	words = nla_data(attr);
-	if (words[at] == NOT_REPORTED)
+	if (!words || words[at] == NOT_REPORTED)
 		return;
 	ret->numbers[which] = words[at];
 	ret->known |= 1u << which;
@@ -110,11 +107,10 @@ static void read_number(const struct nlattr *attr, enum vf_number which, struct 
 
 static void read_mac(const struct nlattr *attr, struct vf_port *ret)
 {
-	const struct ifla_vf_mac *mac;
+	const struct ifla_vf_mac *mac = payload_of(attr, sizeof(*mac));
 
-	if (!attr || nla_len(attr) < (int)sizeof(*mac))
+	if (!mac)
 		return;
-	mac = nla_data(attr);
 	for (size_t i = 0; i < ETH_ALEN; i++)
 		(void)snprintf(ret->mac + 3 * i, sizeof(ret->mac) - 3 * i, "%02x%s", mac->mac[i],
 			i + 1 < ETH_ALEN ? ":" : "");
@@ -136,13 +132,9 @@ static void read_guid(const struct nlattr *attr, char out[static VF_GUID_SIZE])
 /* The kernel lists the functions by their index. */
 static void add_mac(const struct nlattr *info, struct buf *macs)
 {
-	const struct nlattr *attr = nl_find_in(info, IFLA_VF_MAC);
-	const struct ifla_vf_mac *mac;
+	const struct ifla_vf_mac *mac = payload_of(nl_find_in(info, IFLA_VF_MAC), sizeof(*mac));
 
-	if (!attr || nla_len(attr) < (int)sizeof(*mac))
-		return;
-	mac = nla_data(attr);
-	if (mac->vf != macs->len / VF_MAC_DIGITS)
+	if (!mac || mac->vf != macs->len / VF_MAC_DIGITS)
 		return;
 	for (size_t i = 0; i < ETH_ALEN; i++)
 		buf_printf(macs, "%02x", mac->mac[i]);
