@@ -183,7 +183,7 @@ static void add_device(struct names_claim *claim, const json_t *device)
 		device, find_condition(device, "NetworkReady") ? "NetworkReady" : "Ready");
 	const size_t n_before = claim->addresses.n;
 
-	JSON_FOR_EACH (text, json_object_get(json_object_get(device, "networkData"), "ips")) {
+	JSON_FOR_EACH (text, json_at(device, "networkData", "ips")) {
 		struct ip_prefix ip = {};
 
 		if (ip_prefix_parse(json_string_value(text), &ip) && is_endpoint_address(&ip))
@@ -204,8 +204,7 @@ static bool awaits_sandbox(const json_t *device)
 struct names_claim *names_claim_new(const json_t *object, const char *driver)
 {
 	const json_t *status = json_object_get(object, "status");
-	const json_t *allocated =
-		json_object_get(json_object_get(status, "allocation"), "devices");
+	const json_t *allocated = json_at(status, "allocation", "devices");
 	struct names_claim *claim = NEW(struct names_claim,
 		.name = xstrdup(text_at(json_object_get(object, "metadata"), "name")));
 	size_t n_allocated = 0, n_reported = 0;

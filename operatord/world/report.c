@@ -39,9 +39,7 @@ static bool is_stale(const json_t *object)
 		     *observed = json_object_get(status, "observedGeneration");
 	const json_t *spec = json_object_get(object, "spec");
 
-	return (observed && !json_equal(observed,
-				    json_object_get(json_object_get(object, "metadata"),
-					    "generation"))) ||
+	return (observed && !json_equal(observed, json_at(object, "metadata", "generation"))) ||
 	       (spec && own_fields_are_missing(spec,
 				json_object_get(find_condition(status, CONDITION_ACCEPTED),
 					CONDITION_FIELDS)));

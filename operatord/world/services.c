@@ -33,8 +33,7 @@ static void add_address(struct ip_set *to, const char *text)
 static void read_addresses(const json_t *object, struct service_addresses *to)
 {
 	const json_t *spec = json_object_get(object, "spec");
-	const json_t *balancer =
-		json_object_get(json_object_get(object, "status"), "loadBalancer");
+	const json_t *balancer = json_at(object, "status", "loadBalancer");
 
 	JSON_FOR_EACH (ingress, json_object_get(balancer, "ingress"))
 		add_address(&to->balanced, text_at(ingress, "ip"));

@@ -41,8 +41,7 @@ static json_t *class_labels(const json_t *networks, const char *name)
 
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver)
 {
-	const json_t *networks =
-		json_object_get(json_object_get(node_config, "spec"), "networks");
+	const json_t *networks = json_at(node_config, "spec", "networks");
 
 	JSON_FOR_EACH (network, networks) {
 		const char *pool = text_at(network, "name");
@@ -102,8 +101,7 @@ void advise_spaces(const struct doc *doc, const json_t *node_config, struct strl
 {
 	json_auto_t *by_span = json_object();
 
-	JSON_FOR_EACH (
-		network, json_object_get(json_object_get(node_config, "spec"), "networks")) {
+	JSON_FOR_EACH (network, json_at(node_config, "spec", "networks")) {
 		json_auto_t *pool = network_address_pool(network);
 		cleanup_ip_set struct ip_set addresses = {};
 		char span[IP_SPAN_TEXT_SIZE];

@@ -80,8 +80,7 @@ int networks_check_vf_pool_nodes(const json_t *networks, size_t *ret_at, struct 
 static void add_references(json_t *names, const json_t *list)
 {
 	JSON_FOR_EACH (entry, list) {
-		const json_t *interface =
-			json_object_get(json_object_get(entry, "parameters"), "interface");
+		const json_t *interface = json_at(entry, "parameters", "interface");
 
 		(void)json_object_set_new(names, text_at(entry, "addressPool"), json_true());
 		(void)json_object_set_new(

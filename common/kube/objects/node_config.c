@@ -6,8 +6,7 @@
 
 bool is_written_by_operator(const json_t *object)
 {
-	const json_t *entries =
-		json_object_get(json_object_get(object, "metadata"), "managedFields");
+	const json_t *entries = json_at(object, "metadata", "managedFields");
 
 	return json_find_by(entries, "manager", OPERATOR_FIELD_MANAGER) != NULL;
 }
@@ -68,8 +67,7 @@ const json_t *find_condition(const json_t *status, const char *type)
 
 const char *find_annotation(const json_t *object, const char *name)
 {
-	const json_t *annotations =
-		json_object_get(json_object_get(object, "metadata"), "annotations");
+	const json_t *annotations = json_at(object, "metadata", "annotations");
 
 	return json_string_value(json_object_get(annotations, name));
 }

@@ -125,10 +125,8 @@ static void add_managed(const json_t *metadata, const char *type, json_t *fields
 	cleanup_free char *key = xasprintf("k:{\"type\":\"%s\"}", type);
 
 	JSON_FOR_EACH (entry, json_object_get(metadata, "managedFields")) {
-		const json_t *status =
-			json_object_get(json_object_get(entry, "fieldsV1"), "f:status");
-		const json_t *condition =
-			json_object_get(json_object_get(status, "f:conditions"), key);
+		const json_t *status = json_at(entry, "fieldsV1", "f:status");
+		const json_t *condition = json_at(status, "f:conditions", key);
 
 		JSON_FOR_EACH_MEMBER (
 			name, value, json_object_get(condition, "f:" CONDITION_FIELDS))
