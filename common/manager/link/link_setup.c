@@ -696,14 +696,6 @@ int link_setup(const struct link_setup *s, const struct link_info *link, bool ke
 	return nl_link_set_alias(s->pod, link->ifindex, s->mark, err);
 }
 
-static bool has_address(const struct address_list *present, const struct ip_prefix *address)
-{
-	LIST_FOR_EACH (const struct link_address, a, present)
-		if (ip_address_equal(&a->local, address))
-			return true;
-	return false;
-}
-
 static bool has_foreign_master(const struct link_setup *s, const struct link_info *link)
 {
 	const struct vrf_option *vrf = config_interface(s->config)->vrf;
@@ -729,12 +721,12 @@ static bool is_taken_over(const struct link_setup *s, const struct link_info *li
 		const struct address_option, option, &config_interface(s->config)->addresses)
 		if (!rec_ip_is_v6(option->address) &&
 			!config_withholds(s->config, option->address) &&
-			!has_address(&present, &option->address->prefix))
+			!address_list_find(&present, &option->address->prefix))
 			return true;
 	for (size_t i = 0; inherits(s->config) && i < s->origin->addresses.n; i++)
 		if (ip_prefix_parse(s->origin->addresses.v[i].local, &inherited) &&
 			!ip_prefix_is_v6(&inherited) && !ip_prefix_is_link_local(&inherited) &&
-			!has_address(&present, &inherited))
+			!address_list_find(&present, &inherited))
 			return true;
 	return false;
 }

@@ -14,14 +14,6 @@
 #include "common/netdev/links/nl_route.h"
 #include "common/parameters/link_options.h"
 
-static bool list_has_address(const struct address_list *list, const struct ip_prefix *address)
-{
-	LIST_FOR_EACH (const struct link_address, a, list)
-		if (ip_address_equal(&a->local, address))
-			return true;
-	return false;
-}
-
 static bool is_reconfigured(const struct link_info *link, const struct link_as_given *given)
 {
 	for (int mode = 0; mode < LINK_XDP_MAX; mode++)
@@ -42,7 +34,7 @@ static bool has_replacement(const struct address_list *present,
 					  (a->is_temporary || a->scope >= RT_SCOPE_LINK);
 
 		if (a->local.bits == lost->bits && !is_automatic &&
-			!list_has_address(given->addresses, &a->local))
+			!address_list_find(given->addresses, &a->local))
 			return true;
 	}
 	return false;
@@ -92,7 +84,7 @@ void link_list_lost_addresses(struct nl *pod, const struct link_info *link,
 		return;
 	LIST_FOR_EACH (const struct link_address, a, given->addresses) {
 		/* an address with a lifetime ends by itself, and the kernel removes those of IPv6 for a small MTU */
-		if (list_has_address(&present, &a->local) ||
+		if (address_list_find(&present, &a->local) ||
 			(a->is_temporary && a->valid_s != UINT32_MAX) ||
 			(ip_prefix_is_v6(&a->local) && link->numbers[LINK_MTU] < IPV6_MTU_MIN))
 			continue;

@@ -59,10 +59,7 @@ static const struct link_info *find_upper(const struct uppers *uppers, int ifind
 /* Whether a selector of a rule is a single address, and the link has it. */
 static bool is_own_address(const struct address_list *own, const struct ip_prefix *selector)
 {
-	LIST_FOR_EACH (const struct link_address, a, own)
-		if (selector->length == selector->bits && ip_address_equal(&a->local, selector))
-			return true;
-	return false;
+	return selector->length == selector->bits && address_list_find(own, selector);
 }
 
 /* Returns 1 if the table may route more than the packets from or to the link's own addresses. */
