@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "common/base/log.h"
+
 struct device_alloc row_alloc(const struct alloc_row *row)
 {
 	return (struct device_alloc){
@@ -183,6 +185,31 @@ void row_set_problem(struct alloc_row *row, const char *problem)
 char *row_note(const struct alloc_row *row, const char *text)
 {
 	return xasprintf("%s [device %s]", text, row->device_name);
+}
+
+void row_report(struct statd *s, const struct alloc_row *row, enum event_reason reason,
+	const char *fmt, ...)
+{
+	const bool is_good =
+		reason == EVENT_NETWORK_RECOVERED || reason == EVENT_DEVICE_UPDATED;
+	cleanup_buf struct buf note = BUF_INIT;
+	va_list ap;
+
+	va_start(ap, fmt);
+	buf_vprintf(&note, fmt, ap);
+	va_end(ap);
+	log_record(is_good ? LOG_INFO : LOG_WARN,
+		FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note.data);
+	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid, reason,
+		note.data);
+}
+
+void row_report_note(struct statd *s, const struct alloc_row *row, enum event_reason reason,
+	const char *text)
+{
+	cleanup_free char *note = row_note(row, text);
+
+	row_report(s, row, reason, "%s", note);
 }
 
 void row_set_not_clean(struct alloc_row *row, const struct err *err)

@@ -58,6 +58,12 @@ void row_enter_state(struct alloc_row *row, enum allocation_state state);
 void row_set_problem(struct alloc_row *row, const char *problem); /* NULL: none */
 /* The text for an Event or the log, followed by the row's device. The caller frees it. */
 char *row_note(const struct alloc_row *row, const char *text);
+/* Logs a text, and sends it as an Event of the row's pod. */
+void row_report(struct statd *s, const struct alloc_row *row, enum event_reason reason,
+	const char *fmt, ...) __attribute__((format(printf, 4, 5)));
+/* The same with row_note() of the text. */
+void row_report_note(struct statd *s, const struct alloc_row *row, enum event_reason reason,
+	const char *text);
 /* The device could not be detached or freed. Ignores what passes by itself. */
 void row_set_not_clean(struct alloc_row *row, const struct err *err);
 /* The files of the claim's containers lack something of this row. */

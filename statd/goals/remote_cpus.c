@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "common/base/log.h"
 #include "statd/allocations/rows.h"
 
 /* -1: unknown. */
@@ -34,13 +33,10 @@ static void report_remote_cpus(struct statd *s, const struct container_numa *con
 	const struct alloc_row *row, const char *devices)
 {
 	cleanup_free char *nodes = strlist_join(&container->numa_nodes, ", ");
-	cleanup_free char *note = xasprintf(
+
+	row_report(s, row, EVENT_REMOTE_CPUS,
 		"The container %s has its exclusive CPUs on NUMA node%s %s, but %s. The Topology Manager does not align DRA devices: see NUMA in docs/dpdk.md.",
 		container->name, container->numa_nodes.n > 1 ? "s" : "", nodes, devices);
-
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_REMOTE_CPUS, note);
 }
 
 void remote_cpus_check(struct statd *s, const struct container_numa *container)

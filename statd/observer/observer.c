@@ -260,19 +260,6 @@ static void run_pod(struct observed_pod *pod)
 
 /* --- the judgement ------------------------------------------------------------------------ */
 
-static void send_events(
-	struct statd *s, const struct alloc_row *row, const struct consequences *c)
-{
-	LIST_FOR_EACH (const struct link_event, event, &c->events) {
-		cleanup_free char *note = row_note(row, event->text);
-
-		log_record(event->reason == EVENT_NETWORK_RECOVERED ? LOG_INFO : LOG_WARN,
-			FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-		event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-			event->reason, note);
-	}
-}
-
 /* Takes the row's copy. seen is NULL for the check of a step or a probe. */
 static void take_checks(struct goal *g, struct allocation *a, struct alloc_row *row,
 	const struct link_checks *checks, const struct observation *seen, uint64_t asked_ms)
@@ -281,7 +268,8 @@ static void take_checks(struct goal *g, struct allocation *a, struct alloc_row *
 	struct consequences c = problems_follow(row, &link->history, checks,
 		(struct judge_clock){now_ms(), asked_ms, watch_interval_ms(g->s)});
 
-	send_events(g->s, row, &c);
+	LIST_FOR_EACH (const struct link_event, event, &c.events)
+		row_report_note(g->s, row, event->reason, event->text);
 	if (seen && seen->has_answers)
 		inspection_update_row(link, row, &c);
 	if (c.changes_problem) {

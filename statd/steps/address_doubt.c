@@ -149,12 +149,10 @@ static int keep_address(struct goal *g, struct allocation *a, const char *why)
 	const struct alloc_row *row = allocation_row(g, a);
 	cleanup_free struct address_doubt *doubt = take_ptr(a->search.doubt);
 	const char *address = address_at(g, a, doubt->at);
-	cleanup_free char *note = xasprintf("device %s gets %s although %s answers for it: %s",
-		row->device_name, address, doubt->mac, why);
 
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_ADDRESS_CONFLICT, note);
+	row_report(g->s, row, EVENT_ADDRESS_CONFLICT,
+		"device %s gets %s although %s answers for it: %s", row->device_name, address,
+		doubt->mac, why);
 	taken_set_answer(&g->s->address_turns.taken,
 		row_address_space(g->s, allocation_row(g, a)), address, NULL);
 	g->gets_other_address = false;
@@ -174,13 +172,10 @@ void address_report_skipped(
 	cleanup_free char *note =
 		xasprintf("%s: %s is skipped, because %s", source, address, why);
 
-	if (a->search.n_skipped++ > 0) {
+	if (a->search.n_skipped++ > 0)
 		LOG(DEBUG, FIELDS(F("claim", row->claim_uid)), "%s", note);
-		return;
-	}
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_ADDRESS_SKIPPED, note);
+	else
+		row_report(g->s, row, EVENT_ADDRESS_SKIPPED, "%s", note);
 }
 
 static void decline_address(struct goal *g, struct allocation *a)

@@ -71,13 +71,10 @@ static void lacks_table_of_pod(
 			? "a UDP server that listens on all addresses may answer from the wrong one"
 			: "other hosts may reach the address of eth0 through it",
 		err->message);
-	cleanup_free char *note = row_note(row, text);
 
 	if (str_equal(problem_text(row, PROBLEM_UDP_ANSWERS), text))
 		return;
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_ATTACH_INCOMPLETE, note);
+	row_report_note(g->s, row, EVENT_ATTACH_INCOMPLETE, text);
 	set_problem(g, a, PROBLEM_UDP_ANSWERS, text);
 }
 

@@ -13,7 +13,6 @@
  */
 #include "statd/steps/steps.h"
 
-#include "common/base/log.h"
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
 
@@ -33,17 +32,6 @@ static void probe_failed(struct goal *g, struct allocation *a, const struct err 
 		dhcp_failed(g, a, err);
 	else
 		attach_failed(g, a, err, NULL);
-}
-
-static void report_no_carrier(struct goal *g, const struct alloc_row *row)
-{
-	cleanup_free char *note = xasprintf(
-		"device %s has no carrier, so the pod starts before its addresses can be used",
-		row->device_name);
-
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_ATTACH_INCOMPLETE, note);
 }
 
 static void give_up(struct goal *g, struct allocation *a, enum link_wait wait)
@@ -71,7 +59,9 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 		(is_visit(g, a) ||
 			config_interface(row->config)->addressing.v != ADDRESSING_SLAAC)) {
 		if (!is_visit(g, a) && !is_disabled)
-			report_no_carrier(g, row);
+			row_report(g->s, row, EVENT_ATTACH_INCOMPLETE,
+				"device %s has no carrier, so the pod starts before its addresses can be used",
+				row->device_name);
 	} else if (waited_ms >= ADDRESS_MS) {
 		give_up(g, a, wait);
 	} else {

@@ -17,7 +17,6 @@
  */
 #include "statd/steps/steps.h"
 
-#include "common/base/log.h"
 #include "common/record/check.h"
 #include "statd/plan/address_holders.h"
 #include "statd/addresses/claim_defaults.h"
@@ -63,12 +62,10 @@ void address_check_failed(struct goal *g, struct allocation *a, const struct err
 void address_report_conflict(struct goal *g, struct allocation *a, size_t i, const char *why)
 {
 	const struct alloc_row *row = allocation_row(g, a);
-	cleanup_free char *note = xasprintf("device %s gets the static address %s, although %s",
-		row->device_name, address_at(g, a, i), why);
 
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_ADDRESS_CONFLICT, note);
+	row_report(g->s, row, EVENT_ADDRESS_CONFLICT,
+		"device %s gets the static address %s, although %s", row->device_name,
+		address_at(g, a, i), why);
 }
 
 bool address_must_be_free(const struct goal *g, const struct allocation *a, size_t i)

@@ -3,7 +3,6 @@
 
 #include <strings.h>
 
-#include "common/base/log.h"
 #include "statd/allocations/addresses.h"
 #include "statd/claims/failure.h"
 
@@ -11,15 +10,6 @@ bool row_can_be_inspected(const struct statd *s, const struct alloc_row *row)
 {
 	return row && row_is_attached(s, row, row->sandbox_id) &&
 	       manager_type_parse(row->manager)->moves_link;
-}
-
-void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text)
-{
-	cleanup_free char *note = row_note(row, text);
-
-	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_NETWORK_RECOVERED, note);
 }
 
 /*
@@ -51,21 +41,17 @@ const char *carrier_fault(const struct statd *s, const struct alloc_row *row)
 bool carrier_follow(struct statd *s, struct alloc_row *row)
 {
 	const char *fault = carrier_fault(s, row);
-	cleanup_free char *note = NULL;
 
 	if (!peer_has_published(&s->peers.peer[peer_role_of_manager(row->manager)]) ||
 		!problem_set(row, PROBLEM_NO_CARRIER, fault))
 		return false;
 	config_status_changed(&s->cluster.status);
-	if (fault) {
-		note = row_note(row, problem_text(row, PROBLEM_NO_CARRIER));
-		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s",
-			note);
-		event_pod(&s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-			EVENT_NO_CARRIER, note);
-	} else {
-		finding_report_end(s, row, "the problem no-carrier is over");
-	}
+	if (fault)
+		row_report_note(
+			s, row, EVENT_NO_CARRIER, problem_text(row, PROBLEM_NO_CARRIER));
+	else
+		row_report_note(
+			s, row, EVENT_NETWORK_RECOVERED, "the problem no-carrier is over");
 	if (row->state.v == STATE_ATTACHED)
 		row->is_inspection_due = (struct rec_bool){true, true};
 	return true;

@@ -17,9 +17,6 @@ const char *why_rivals_are_not_asked(const struct statd *s, const struct alloc_r
 bool is_rival_host(const struct statd *s, const struct alloc_row *row,
 	const struct next_hops *hops, const struct strmap_entry *answer);
 
-/* Reports the end of a problem as an Event of the pod. */
-void finding_report_end(struct statd *s, const struct alloc_row *row, const char *text);
-
 /* NULL: the row's link has a carrier, or is in no pod. */
 const char *carrier_fault(const struct statd *s, const struct alloc_row *row);
 /* Gives the copy of a row the problem of carrier_fault(). Returns whether that has changed. */

@@ -283,7 +283,7 @@ bool row_has_routing_in_pod(const struct alloc_row *row)
 static void report_update(struct goal *g, const struct alloc_row *row)
 {
 	cleanup_strlist struct strlist names = {};
-	cleanup_free char *list = NULL, *note = NULL;
+	cleanup_free char *list = NULL;
 
 	/* A value with if_present is netclaim's own default, or is only being restored. The user has not changed it. */
 	LIST_FOR_EACH (const struct sysctl_setting, setting, &row->change->sysctls)
@@ -299,11 +299,9 @@ static void report_update(struct goal *g, const struct alloc_row *row)
 	if (names.n == 0 || !row->logical_pool)
 		return;
 	list = strlist_join(&names, ", ");
-	note = xasprintf("device %s of %s has new values for: %s", row->device_name,
+	row_report(g->s, row, EVENT_DEVICE_UPDATED, "device %s of %s has new values for: %s",
+		row->device_name,
 		pool_title_by_name(&g->s->config.spec.pools, row->logical_pool).s, list);
-	LOG(INFO, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_DEVICE_UPDATED, note);
 }
 
 static bool turns_advertisements_off(const struct link_change *change)

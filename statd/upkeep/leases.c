@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "common/base/log.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/allocations/address_rivals.h"
 #include "statd/plan/claim_follow.h"
@@ -81,15 +80,6 @@ static void set_no_lease(struct allocation *a, struct alloc_row *row, const char
 		allocation_changes_status(a, STATUS_DELAY_MS);
 }
 
-static void report_loss(struct goal *g, const struct alloc_row *row, const char *problem)
-{
-	cleanup_free char *note = row_note(row, problem);
-
-	LOG(WARN, FIELDS(F("claim", row->claim_uid), F("pod", row->pod_uid)), "%s", note);
-	event_pod(&g->s->events, row->claim_namespace, row->pod_name, row->pod_uid,
-		EVENT_LEASE_LOST, note);
-}
-
 /* The caller frees the text. */
 static char *describe_lack(const struct alloc_row *row, const char *why)
 {
@@ -113,7 +103,8 @@ static void end_lease(
 	(void)problem_set(row, PROBLEM_NOT_RENEWED, NULL);
 	set_no_lease(a, row, text);
 	if (is_news)
-		report_loss(g, row, problem_text(row, PROBLEM_NO_LEASE));
+		row_report_note(
+			g->s, row, EVENT_LEASE_LOST, problem_text(row, PROBLEM_NO_LEASE));
 	a->claim->chores |= DUE(STEP_UPDATE);
 }
 
@@ -131,7 +122,7 @@ static void set_not_renewed(
 		return;
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	if (text)
-		report_loss(g, row, text);
+		row_report_note(g->s, row, EVENT_LEASE_LOST, text);
 }
 
 bool lease_is_due(const struct allocation *a, const struct alloc_row *row)
@@ -196,42 +187,39 @@ void lease_set_lacking(struct goal *g, struct allocation *a, const char *why)
 	allocation_take(g, a, &row);
 	set_no_lease(a, &row, text);
 	if (allocation_put(g, a, &row))
-		report_loss(g, allocation_row(g, a),
+		row_report_note(g->s, allocation_row(g, a), EVENT_LEASE_LOST,
 			problem_text(allocation_row(g, a), PROBLEM_NO_LEASE));
 }
 
 void lease_set_found(struct goal *g, struct alloc_row *row)
 {
 	lease_set_granted(row, row->offer);
-	finding_report_end(g->s, row, "it has a DHCP lease again");
+	row_report_note(g->s, row, EVENT_NETWORK_RECOVERED, "it has a DHCP lease again");
 }
 
 bool lease_report_change(struct goal *g, struct allocation *a)
 {
 	const struct alloc_row *now = allocation_row(g, a);
-	cleanup_free char *note = NULL;
 	struct alloc_row row;
+	bool has_changed;
 
 	if (!learnt_of(now->config)->former_lease || config_withholds_lease(now->config) ||
 		!strlist_has(&now->addresses, now->leased))
 		return false;
 	allocation_take(g, a, &row);
-	if (!str_equal(lease_known_address(&row), row.leased)) {
-		note = xasprintf(
+	has_changed = !str_equal(lease_known_address(&row), row.leased);
+	if (has_changed)
+		row_report(g->s, &row, EVENT_ADDRESS_CHANGED,
 			"the DHCP server has changed the address of %s in %s from %s to %s",
 			row.pod_if_name,
 			row_is_of_command(g->s, &row) && row.pod_claim_name ? row.pod_claim_name
 			: row.pod_name                                      ? row.pod_name
 									    : row.claim_name,
 			lease_known_address(&row), row.leased);
-		LOG(WARN, FIELDS(F("claim", row.claim_uid), F("pod", row.pod_uid)), "%s", note);
-		event_pod(&g->s->events, row.claim_namespace, row.pod_name, row.pod_uid,
-			EVENT_ADDRESS_CHANGED, note);
-	}
 	free(take_ptr(row.config->learnt->former_lease));
 	allocation_changes_status(a, STATUS_DELAY_MS);
 	(void)allocation_put(g, a, &row);
-	return note != NULL;
+	return has_changed;
 }
 
 /* --- reports of ipam-dhcp ----------------------------------------------------------------- */
@@ -311,7 +299,8 @@ static void take_lease_back(struct goal *g, struct allocation *a, struct alloc_r
 	const struct address_lost *news)
 {
 	if (!news->is_overdue.v && was_loss_reported(row))
-		finding_report_end(g->s, row, "it has its DHCP lease again");
+		row_report_note(
+			g->s, row, EVENT_NETWORK_RECOVERED, "it has its DHCP lease again");
 	if (config_withholds_lease(row->config))
 		a->claim->chores |= DUE(STEP_UPDATE);
 	lease_set_withheld(row, false);
@@ -346,7 +335,8 @@ void lease_take_news(struct goal *g, struct allocation *a)
 		a->claim->chores |= DUE_IF(lease_is_sought(g->s, &row), STEP_RENEW);
 	} else {
 		set_no_lease(a, &row, *news->reason ? news->reason : "no reason given");
-		report_loss(g, &row, problem_text(&row, PROBLEM_NO_LEASE));
+		row_report_note(
+			g->s, &row, EVENT_LEASE_LOST, problem_text(&row, PROBLEM_NO_LEASE));
 	}
 	(void)allocation_put(g, a, &row);
 }
