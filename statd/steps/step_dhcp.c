@@ -350,15 +350,11 @@ static bool can_probe_in_pod(const struct goal *g, const struct allocation *a)
 static void update_other_members(struct goal *g, const struct allocation *a)
 {
 	FOR_EACH_ALLOCATION (other, g) {
-		struct alloc_row row;
-
 		if (other == a || other->aim != AIM_KEEP ||
 			!bond_is_same(
 				allocation_row(g, a)->config, allocation_row(g, other)->config))
 			continue;
-		allocation_take(g, other, &row);
-		strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
-		(void)allocation_put(g, other, &row);
+		link_add_change(g, other, CHANGE_NODE);
 		a->claim->chores |= DUE(STEP_UPDATE);
 	}
 }

@@ -15,6 +15,7 @@
 
 #include "statd/plan/claim_follow.h"
 #include "statd/addresses/link_sysctls.h"
+#include "statd/upkeep/follow.h"
 
 #define CARRIER_MS     5000  /* a copper port negotiates for some seconds */
 #define ADDRESS_MS     20000 /* pod.attach has 30 s */
@@ -73,14 +74,10 @@ static void go_on(struct goal *g, struct allocation *a, enum link_wait wait)
 static void take_usable_link(
 	struct goal *g, struct allocation *a, const struct strlist *addresses)
 {
-	struct alloc_row row;
-
 	attach_take_addresses(g, a, addresses);
 	if (config_interface(allocation_row(g, a)->config)->addressing.v != ADDRESSING_SLAAC)
 		return;
-	allocation_take(g, a, &row);
-	strlist_add_once(&row_change(&row)->paths, CHANGE_NODE);
-	(void)allocation_put(g, a, &row);
+	link_add_change(g, a, CHANGE_NODE);
 	a->due |= DUE(STEP_UPDATE);
 }
 

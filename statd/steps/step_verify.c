@@ -162,19 +162,10 @@ void step_look_for(struct goal *g, struct allocation *a)
 	goal_call(g, allocation_manager(g, a), API_DEVICE_RECLAIM, &alloc, NULL, on_looked_for);
 }
 
-static void add_change(struct goal *g, struct allocation *a, const char *path)
-{
-	struct alloc_row row;
-
-	allocation_take(g, a, &row);
-	strlist_add_once(&row_change(&row)->paths, path);
-	(void)allocation_put(g, a, &row);
-}
-
 /* Without the sandbox's namespace, as after a restart, the runtime's attach applies the change. */
 static void follow_node(struct goal *g, struct allocation *a)
 {
-	add_change(g, a, CHANGE_NODE);
+	link_add_change(g, a, CHANGE_NODE);
 	if (row_is_attached(g->s, allocation_row(g, a), allocation_sandbox(g, a)))
 		link_reach(g, a, LINK_IN_USE);
 }
@@ -225,7 +216,7 @@ static void on_verified(struct goal *g, struct allocation *a, const struct err *
 		allocation_set_lost(g, a, verdict->lost);
 	set_impaired(g, a, verdict->lost ? NULL : verdict->impaired);
 	if (verdict->is_ipv6_reset.v)
-		add_change(g, a, CHANGE_IPV6_RESET);
+		link_add_change(g, a, CHANGE_IPV6_RESET);
 	if (verdict->lost || verdict->is_back.v || row_needs_repair(allocation_row(g, a)))
 		allocation_set_repairable(a, !verdict->lost || verdict->is_back.v);
 	else if (verdict->is_outdated.v || verdict->is_ipv6_reset.v ||

@@ -312,6 +312,15 @@ static bool turns_advertisements_off(const struct link_change *change)
 	return false;
 }
 
+void link_add_change(struct goal *g, struct allocation *a, const char *path)
+{
+	struct alloc_row row;
+
+	allocation_take(g, a, &row);
+	strlist_add_once(&row_change(&row)->paths, path);
+	(void)allocation_put(g, a, &row);
+}
+
 void link_change_done(struct goal *g, struct allocation *a)
 {
 	const bool had_problem = problem_find(allocation_row(g, a), PROBLEM_OUTDATED);

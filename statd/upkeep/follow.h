@@ -39,6 +39,8 @@ bool link_was_in_use(const struct allocation *a);
 
 /* The current step has put its part of row->change in force. */
 void link_change_done(struct goal *g, struct allocation *a);
+/* Adds a path to the row's pending change. */
+void link_add_change(struct goal *g, struct allocation *a, const char *path);
 /* The current step has failed. A new link's attach fails, with `what` in its message. A running pod
  * keeps what it has, and gets this problem. */
 void link_step_failed(struct goal *g, struct allocation *a, enum problem_kind kind,
