@@ -456,21 +456,11 @@ static struct packed *attributes_of(const struct tables *tables, const struct al
 	return packed_take(tree);
 }
 
-static const struct alloc_row *shown_row(const struct tables *tables, const struct alloc_row *row)
-{
-	const struct table_row *at = NULL;
-
-	while ((at = bond_next_row(tables, row, at)))
-		if (has_bond_of(alloc_row_of(at), row))
-			return alloc_row_of(at);
-	return row;
-}
-
 /* request and pool: as the allocation names them. */
 static struct prepared_device prepared_device(
 	const struct tables *tables, const struct alloc_row *row, const char *request, const char *pool)
 {
-	const struct alloc_row *shown = shown_row(tables, row);
+	const struct alloc_row *shown = bond_first_row(tables, row);
 	const bool is_there = shown->attached_ms.set && shown->pod_if_name;
 	const bool awaits_attach = !shown->attached_ms.set && !row->multus &&
 				   device_needs_attach(manager_type_parse(row->manager), row->prepared);

@@ -214,3 +214,11 @@ const struct table_row *bond_next_row(
 		at = table_index_next(at, ALLOC_BY_CLAIM);
 	return at;
 }
+
+const struct alloc_row *bond_first_row(const struct tables *tables, const struct alloc_row *row)
+{
+	FOR_EACH_BOND_ROW (member, tables, row)
+		if (config_is_first_member(member->config))
+			return member;
+	return row;
+}

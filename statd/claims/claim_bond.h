@@ -28,3 +28,9 @@ void plan_drop_changed_bonds(struct plan *plan);
 /* Iterates over the rows of the bond that this row is a member of; at: the last one, or NULL. */
 const struct table_row *bond_next_row(const struct tables *tables,
 	const struct alloc_row *member, const struct table_row *at);
+#define FOR_EACH_BOND_ROW(row, tables, member)                                                 \
+	ALLOC_ROWS_(row, bond_next_row(tables, member, NULL),                                  \
+		bond_next_row(tables, member, row##_at))
+/* The first member of the row's bond, which has its interface and addresses; else the row itself. */
+const struct alloc_row *bond_first_row(
+	const struct tables *tables, const struct alloc_row *row);

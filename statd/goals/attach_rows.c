@@ -163,10 +163,8 @@ static bool moves_link(const struct alloc_row *row)
 /* A bond is attached as a whole: when its first member has left, the others are in no bond. */
 static bool is_attached(const struct goal *g, const struct alloc_row *row)
 {
-	const struct table_row *at = NULL;
-
-	while ((at = bond_next_row(&g->s->tables, row, at)))
-		if (!row_is_attached(g->s, alloc_row_of(at), g->sandbox->id))
+	FOR_EACH_BOND_ROW (member, &g->s->tables, row)
+		if (!row_is_attached(g->s, member, g->sandbox->id))
 			return false;
 	return row_is_attached(g->s, row, g->sandbox->id);
 }
@@ -189,10 +187,9 @@ static bool is_in_place(const struct goal *g, const char *key, const struct allo
 [[nodiscard]] static int check_members(
 	const struct statd *s, const struct alloc_row *row, struct err *err)
 {
-	const struct table_row *at = NULL;
 	int64_t n = 0;
 
-	while ((at = bond_next_row(&s->tables, row, at)))
+	FOR_EACH_BOND_ROW (member, &s->tables, row)
 		n++;
 	if (n == 0 || n == row->config->learnt->members.v)
 		return 0;

@@ -77,14 +77,10 @@ struct row_filter filter_wanted(
 	const struct pool *pool = pool_of(pools, row);
 	int64_t guards = guards_of(pools, row);
 	struct row_filter wanted = {};
-	const struct table_row *at = NULL;
 
-	while (guards != GUARDS_ALL && (at = bond_next_row(tables, row, at))) {
-		const int64_t of_member = guards_of(pools, alloc_row_of(at));
-
-		if (of_member)
-			guards = of_member;
-	}
+	FOR_EACH_BOND_ROW (member, tables, row)
+		if (guards != GUARDS_ALL && guards_of(pools, member))
+			guards = guards_of(pools, member);
 	wanted.anti_spoofing = (struct rec_int){guards, guards != 0};
 	if (pool && pool->packets_hash)
 		wanted.rules = (struct rec_int){pool->packets_hash, true};

@@ -26,17 +26,6 @@ const char *pod_table_link(
 		       : plan_if_name(row->config, row->prepared);
 }
 
-/* The first member of a bond has its addresses. */
-static const struct alloc_row *row_of_interface(const struct describing *k)
-{
-	const struct table_row *at = NULL;
-
-	while ((at = bond_next_row(k->tables, k->row, at)))
-		if (config_is_first_member(alloc_row_of(at)->config))
-			return alloc_row_of(at);
-	return k->row;
-}
-
 /* An address whose lease is over may be another host's. */
 static void add_configured(const struct alloc_row *row, size_t max, struct strlist *to)
 {
@@ -95,7 +84,7 @@ static void describe_filter(const struct describing *k)
 	/* a VRF's addresses are unknown outside of it, and its own packets do not come by the loopback */
 	if (config_interface(row->config)->vrf)
 		return;
-	add_configured(row_of_interface(k), MAX_LINK_ADDRESSES, &r->addresses);
+	add_configured(bond_first_row(k->tables, k->row), MAX_LINK_ADDRESSES, &r->addresses);
 	for (size_t i = 0; i < row->addresses.n; i++)
 		strlist_add_once(&r->addresses, row->addresses.v[i]);
 }
@@ -118,7 +107,7 @@ static bool has_autoconf(const struct alloc_row *row)
 /* All members of a bond have the same table. */
 static void describe_guard(const struct describing *k)
 {
-	const struct alloc_row *row = row_of_interface(k);
+	const struct alloc_row *row = bond_first_row(k->tables, k->row);
 	struct netns_guard *r;
 
 	if (k->to[POD_TABLE_GUARD].is_kept.v ||
@@ -306,7 +295,6 @@ static uint64_t digest_of(const struct describing *k, struct pod_table table)
 {
 	struct netns_filter filter = table.filter ? *table.filter : (struct netns_filter){};
 	cleanup_buf struct buf facts = BUF_INIT;
-	const struct table_row *at = NULL;
 
 	if (!pod_table_has_rules(&table))
 		return table.is_kept.v;
@@ -319,8 +307,9 @@ static uint64_t digest_of(const struct describing *k, struct pod_table table)
 	}
 	if (table.guard && table.guard->anti_spoofing.v && !config_is_member(k->row->config))
 		add_facts_of_link(k->row, &facts);
-	while (table.guard && (at = bond_next_row(k->tables, k->row, at)))
-		add_facts_of_link(alloc_row_of(at), &facts);
+	if (table.guard)
+		FOR_EACH_BOND_ROW (member, k->tables, k->row)
+			add_facts_of_link(member, &facts);
 	rec_pack(&rec_pod_table, &table, &facts);
 	return siphash_stable(facts.data, facts.len);
 }

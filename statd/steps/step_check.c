@@ -59,13 +59,12 @@ static void on_checked(struct goal *g, struct allocation *first UNUSED, const st
 static void add_names(const struct goal *g, const struct alloc_row *row, struct name_list *to)
 {
 	const char *name = plan_if_name(row->config, row->prepared);
-	const struct table_row *at = NULL;
 	char member[BOND_NAME_SIZE];
 
 	if (config_is_member(row->config))
 		strlist_add(&to->names, config_member_name(row->config, member));
-	while ((at = bond_next_row(&g->s->tables, row, at)))
-		if (str_equal(alloc_row_of(at)->sandbox_id, g->sandbox->id) ||
+	FOR_EACH_BOND_ROW (other, &g->s->tables, row)
+		if (str_equal(other->sandbox_id, g->sandbox->id) ||
 			strlist_has(&to->names, name))
 			return;
 	strlist_add(&to->names, name);
