@@ -40,8 +40,7 @@ static bool is_router_of_network(const struct pool *network, const struct ip_pre
 	       (given && is_gateway_of(given->routes.v, given->routes.n, address));
 }
 
-/* The node may have only its own part of the ranges. */
-static bool is_in_ranges(
+bool address_is_in_ranges(
 	const struct node_config *config, const struct address_pool *pool, struct ip ip)
 {
 	cleanup_ip_set struct ip_set part = address_pool_set(pool);
@@ -91,7 +90,7 @@ char *address_configured_holder(const struct node_config *config, const struct a
 				"%s reserves it for a StatefulSet", address_pool_title(pool).s);
 		if (pool != source.pool && pool != source.of_network &&
 			!str_equal(row->claim_namespace, RUN_NAMESPACE) &&
-			is_in_ranges(config, pool, ip))
+			address_is_in_ranges(config, pool, ip))
 			return xasprintf("it belongs to %s", address_pool_title(pool).s);
 	}
 	if (own && own->address_space)

@@ -5,35 +5,12 @@
 #include "common/record/json_member.h"
 #include "statd/addresses/claim_defaults.h"
 #include "statd/addresses/pool_subnets.h"
+#include "statd/plan/address_holders.h"
 #include "statd/plan/claim_follow.h"
 
 #define ATTRIBUTE_PARENT "parentIfName"
 
 /* --- addresses ---------------------------------------------------------------------------- */
-
-static bool spans_have(const json_t *spans, struct ip ip)
-{
-	struct ip_span span;
-
-	JSON_FOR_EACH (text, spans)
-		if (json_is_string(text) && ip_span_parse(json_string_value(text), &span) &&
-			ip_set_has(&(struct ip_set){&span, 1}, ip))
-			return true;
-	return false;
-}
-
-static bool ranges_have(const struct node_config *config, const struct address_pool *pool,
-	const struct rec_ip *address)
-{
-	const json_t *whole = json_object_get(config->whole_ranges, pool->name);
-	cleanup_ip_set struct ip_set own = address_pool_set(pool);
-	struct ip ip = ip_of(&address->prefix);
-
-	if (ip_set_has(&own, ip))
-		return true;
-	ip.space = ip_space_of(pool->address_space);
-	return spans_have(whole, ip);
-}
 
 static bool is_of_ordinal(
 	const struct address_range *range, const char *pod_name, const struct rec_ip *address)
@@ -95,7 +72,7 @@ static bool source_has(const struct node_config *config, const struct alloc_row 
 	reserved = address_pool_range_of_pod(
 		pool, row->claim_namespace, row->pod_name, rec_ip_is_v6(address));
 	return reserved ? is_of_ordinal(reserved, row->pod_name, address)
-			: ranges_have(config, pool, address);
+			: address_is_in_ranges(config, pool, ip_of(&address->prefix));
 }
 
 static struct title title_of_source(
