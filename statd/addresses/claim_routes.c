@@ -38,6 +38,15 @@ static bool is_in_pool(const struct address_pool *pool, const struct device_conf
 	return follows_subnets(config, address) && pool_subnet_of(pool, &address->prefix).bits;
 }
 
+bool config_has_family(const struct device_config *config, bool v6)
+{
+	LIST_FOR_EACH (
+		const struct address_option, option, &config_interface(config)->addresses)
+		if (rec_ip_is_v6(option->address) == v6)
+			return true;
+	return false;
+}
+
 bool routes_fit_source(const struct address_source *source, const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
@@ -541,15 +550,6 @@ static void keep_family(
 			add_route(config, &before->routes.v[i]);
 }
 
-static bool has_ipv4(const struct device_config *config)
-{
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
-		if (!rec_ip_is_v6(option->address))
-			return true;
-	return false;
-}
-
 static bool has_route_to(const struct device_config *config, const char *destination)
 {
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
@@ -565,7 +565,7 @@ static void add_discovery_routes(struct device_config *config)
 		"224.0.0.0/4", "255.255.255.255/32"};
 	const struct learnt *learnt = learnt_of(config);
 
-	if (!has_ipv4(config) ||
+	if (!config_has_family(config, false) ||
 		(config_refuses_routes(config) ? strlist_has(&learnt->pinned, "routes")
 					       : has_own_routes(config)))
 		return;
@@ -719,15 +719,6 @@ void config_use_default_gateways(struct device_config *config)
 		use_default_gateway(gateways->v[i], config);
 }
 
-static bool has_address(const struct device_config *config, bool v6)
-{
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
-		if (rec_ip_is_v6(option->address) == v6)
-			return true;
-	return false;
-}
-
 bool routes_miss_default(const struct device_config *config, bool v6)
 {
 	const char *annotated = first_of_family(&learnt_of(config)->default_gateways, v6);
@@ -740,24 +731,20 @@ bool routes_miss_default(const struct device_config *config, bool v6)
 	if (annotated && is_slaac_gateway(config, annotated))
 		return true;
 	return !has_own_routes(config) && lacks_default_route(config, v6) &&
-	       (has_router || (prefers_default_route(config) && has_address(config, v6)));
+	       (has_router || (prefers_default_route(config) && config_has_family(config, v6)));
 }
 
 /* Whether the link has addresses of the gateway's family, and no way to the gateway. */
 static bool is_out_of_reach(const struct device_config *config, const char *text)
 {
 	const struct ip_prefix gateway = ip_prefix_from(text);
-	bool has_family = false;
 
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (!route->gateway &&
 			(route_is_default(route) ||
 				subnet_has(&route->destination->prefix, &gateway)))
 			return false;
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
-		has_family |= rec_ip_is_v6(option->address) == is_ipv6(text);
-	return has_family && !is_neighbor(config, &gateway);
+	return config_has_family(config, is_ipv6(text)) && !is_neighbor(config, &gateway);
 }
 
 int config_check_routers(

@@ -45,6 +45,8 @@ void routes_describe_mtu(const struct address_result *offer, struct device_confi
 void config_use_default_gateways(struct device_config *config);
 /* Whether a link lacks a default route of this family, although a new pod with its parameters could get one. */
 bool routes_miss_default(const struct device_config *config, bool v6);
+/* Whether the link has an address of this family. */
+bool config_has_family(const struct device_config *config, bool v6);
 /* Whether this gateway of the annotation will never get its route. */
 bool config_ignores_gateway(const struct device_config *config, const char *gateway);
 #define DEFAULT_ROUTE_IS_OUTSIDE                                                               \

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "statd/addresses/claim_routes.h"
 #include "statd/claims/claim_access.h"
 #include "statd/plan/claim_filter.h"
 #include "statd/claims/claim_internal.h"
@@ -63,13 +64,10 @@ int plan_check_size(const struct plan_item *item, const struct device *device, s
 /* Whether the link has an address of this family, or a route that needs no gateway. */
 static bool has_link_route(const struct device_config *config, bool v6)
 {
-	LIST_FOR_EACH (const struct address_option, own, &config_interface(config)->addresses)
-		if (rec_ip_is_v6(own->address) == v6)
-			return true;
 	LIST_FOR_EACH (const struct route_option, route, &config->routes)
 		if (!route->gateway && route_is_ipv6(route) == v6)
 			return true;
-	return false;
+	return config_has_family(config, v6);
 }
 
 /* parameters_check() compares gateways only with static addresses, and only with those of their family. */
