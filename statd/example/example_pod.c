@@ -37,9 +37,7 @@ static const struct device_row *find_device(
 	const char *published = pool_published_name(pool_of_example(node, name));
 	const struct device_row *first = NULL;
 
-	TABLE_FOR_EACH (at, node->tables->devices) {
-		const struct device_row *row = device_row_of(at);
-
+	FOR_EACH_DEVICE_ROW (row, node->tables) {
 		if (!str_equal(row->pool, published))
 			continue;
 		if (!prefers_free || !table_index_first(node->tables->allocations,
@@ -56,9 +54,7 @@ static const struct device *find_partner(
 {
 	const struct device *partner = NULL;
 
-	TABLE_FOR_EACH (at, node->tables->devices) {
-		const struct device_row *row = device_row_of(at);
-
+	FOR_EACH_DEVICE_ROW (row, node->tables) {
 		if (row == device || !str_equal(row->pool, device->pool))
 			continue;
 		if (!str_equal(row->device->part_of, device->device->part_of))
@@ -113,9 +109,7 @@ const char *example_pod_fault(const struct example_node *node, const char *name)
 {
 	const char *published = pool_published_name(pool_of_example(node, name)), *first = NULL;
 
-	TABLE_FOR_EACH (at, node->tables->devices) {
-		const struct device_row *row = device_row_of(at);
-
+	FOR_EACH_DEVICE_ROW (row, node->tables) {
 		if (!str_equal(row->pool, published))
 			continue;
 		if (!example_device_fault(row))

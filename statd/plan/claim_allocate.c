@@ -311,9 +311,7 @@ static struct ranked_device *list_candidates(const struct choice *c, const struc
 	struct ranked_device *v = xcalloc(table_count(c->rules->tables->devices) + 1, sizeof(*v));
 	size_t n = 0;
 
-	TABLE_FOR_EACH (at, c->rules->tables->devices) {
-		const struct device_row *row = device_row_of(at);
-
+	FOR_EACH_DEVICE_ROW (row, c->rules->tables) {
 		if (!str_equal(row->pool, pool))
 			continue;
 		v[n] = (struct ranked_device){.row = row, .position = n,

@@ -42,8 +42,7 @@ static bool has_dhcp_device(const struct probe_port *port)
 {
 	const struct node_config_spec *spec = &port->s->config.spec;
 
-	TABLE_FOR_EACH (at, port->s->tables.devices) {
-		const struct device_row *row = at->rec;
+	FOR_EACH_DEVICE_ROW (row, &port->s->tables) {
 		const struct pool *pool = row->pool ? pool_find(&spec->pools, row->pool) : NULL;
 		const char *source =
 			pool ? config_interface(pool->parameters)->address_pool : NULL;

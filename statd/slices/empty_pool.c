@@ -53,13 +53,12 @@ char *pool_why_without_devices(
 	unsigned least = UINT_MAX;
 	cleanup_free char *why = NULL;
 
-	TABLE_FOR_EACH (at, tables->devices)
-		if (str_equal(device_row_of(at)->pool, pool_published_name(pool)))
+	FOR_EACH_DEVICE_ROW (row, tables)
+		if (str_equal(row->pool, pool_published_name(pool)))
 			return NULL;
 	if (!pool->filter)
 		return xstrdup("it has no filter: \"filter: {}\" takes every device");
-	TABLE_FOR_EACH (at, tables->devices) {
-		const struct device_row *row = device_row_of(at);
+	FOR_EACH_DEVICE_ROW (row, tables) {
 		const struct manager_type *manager = manager_type_parse(row->manager);
 		const unsigned distance = pool_distance(pool, manager, row->device);
 

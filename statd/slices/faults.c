@@ -94,8 +94,8 @@ static void annotate(struct tables *tables, const struct device_taints *taints,
 void faults_annotate(struct tables *tables, const struct device_taints *taints)
 {
 	db_begin(tables->db);
-	TABLE_FOR_EACH (at, tables->devices)
-		annotate(tables, taints, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, tables)
+		annotate(tables, taints, row);
 	db_commit(tables->db);
 }
 

@@ -462,9 +462,9 @@ static void annotate_row(struct tables *tables, const struct pool_list *pools,
 static void annotate_parts(struct tables *tables, const struct pool_list *pools,
 	const struct flaws *flaws, const char *whole)
 {
-	TABLE_FOR_EACH (at, tables->devices)
-		if (str_equal(device_row_of(at)->device->part_of, whole))
-			annotate_row(tables, pools, flaws, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, tables)
+		if (str_equal(row->device->part_of, whole))
+			annotate_row(tables, pools, flaws, row);
 }
 
 /* A part was claimed or is free again. Nearly always both are offered, and the whole stays as it is. */
@@ -487,9 +487,9 @@ static void annotate_whole_of(struct tables *tables, const struct pool_list *poo
 /* A claim has got a parent, or has freed it. That is rare, so the children of all parents are placed again. */
 static void annotate_children(struct tables *tables, const struct pool_list *pools, const struct flaws *flaws)
 {
-	TABLE_FOR_EACH (at, tables->devices)
-		if (device_row_of(at)->device->parent)
-			annotate_row(tables, pools, flaws, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, tables)
+		if (row->device->parent)
+			annotate_row(tables, pools, flaws, row);
 }
 
 void publish_annotate_device(struct tables *tables, const struct pool_list *pools,
@@ -519,9 +519,9 @@ void publish_annotate(struct tables *tables, const struct pool_list *pools, stru
 		if (device_row_of(at)->device->parts.set)
 			annotate_row(tables, pools, flaws, device_row_of(at));
 	}
-	TABLE_FOR_EACH (at, tables->devices)
-		if (!device_row_of(at)->device->parts.set)
-			annotate_row(tables, pools, flaws, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, tables)
+		if (!row->device->parts.set)
+			annotate_row(tables, pools, flaws, row);
 	flaws_sweep(flaws, tables);
 	flaws->checked = db_revision(tables->db); /* the columns written here need no second check */
 	db_commit(tables->db);

@@ -66,8 +66,7 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 		s, LIST_FIND(&s->config.spec.pools.pools, name, network->name));
 	if (reason)
 		return reason;
-	TABLE_FOR_EACH (at, s->tables.devices) {
-		const struct device_row *row = device_row_of(at);
+	FOR_EACH_DEVICE_ROW (row, &s->tables) {
 		const struct pool *pool = pool_resolve(&s->config.spec.pools,
 			manager_type_parse(row->manager), row->device, NULL);
 
@@ -117,8 +116,8 @@ static json_t *settings_id(const struct node_config_spec *spec, const struct net
 /* A network is full, not lost, while pods from before a change of "shared" have all its devices. */
 static bool has_devices(const struct statd *s, const struct network *network)
 {
-	TABLE_FOR_EACH (at, s->tables.devices)
-		if (str_equal(device_row_of(at)->pool, network_published_name(network)))
+	FOR_EACH_DEVICE_ROW (row, &s->tables)
+		if (str_equal(row->pool, network_published_name(network)))
 			return true;
 	FOR_EACH_ALLOC_ROW (row, &s->tables) {
 		const struct device_row *device = device_row_get(&s->tables, row->device_name);

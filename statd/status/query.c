@@ -70,9 +70,9 @@ static void reply_rows(struct statd *s, struct rpc_call *call, const struct tabl
 	r.devices.v = xcalloc(table_count(t->devices), sizeof(*r.devices.v));
 	r.allocations.v = xcalloc(table_count(t->allocations), sizeof(*r.allocations.v));
 	if (!only || only == t->devices)
-		TABLE_FOR_EACH (row, t->devices)
-			if (device_is_listed(t, device_row_of(row)))
-				r.devices.v[r.devices.n++] = *device_row_of(row);
+		FOR_EACH_DEVICE_ROW (row, t)
+			if (device_is_listed(t, row))
+				r.devices.v[r.devices.n++] = *row;
 	if (!only || only == t->allocations)
 		TABLE_FOR_EACH (row, t->allocations)
 			r.allocations.v[r.allocations.n++] = *alloc_row_of(row);
@@ -361,8 +361,8 @@ static void add_left_open(const struct statd *s, struct strlist *ret)
 
 static bool has_shared_form(const struct tables *tables)
 {
-	TABLE_FOR_EACH (at, tables->devices)
-		if (device_row_of(at)->device->form.set && device_row_of(at)->device->form.v == FORM_SHARED)
+	FOR_EACH_DEVICE_ROW (row, tables)
+		if (row->device->form.set && row->device->form.v == FORM_SHARED)
 			return true;
 	return false;
 }
@@ -431,8 +431,8 @@ static int64_t count_listed(const struct tables *tables)
 {
 	int64_t n = 0;
 
-	TABLE_FOR_EACH (at, tables->devices)
-		n += device_is_listed(tables, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, tables)
+		n += device_is_listed(tables, row);
 	return n;
 }
 
@@ -557,8 +557,7 @@ static void add_free_devices(const struct tables *tables, struct pool_status *to
 	bool is_counted = to->is_network.v || to->vf_pool;
 	int64_t n = 0;
 
-	TABLE_FOR_EACH (at, tables->devices) {
-		const struct device_row *row = device_row_of(at);
+	FOR_EACH_DEVICE_ROW (row, tables) {
 		int64_t left;
 
 		if (!str_equal(row->pool, to->vf_pool ? to->vf_pool : to->name))
@@ -613,9 +612,9 @@ void query_pools(void *ctx, struct rpc_call *call, const void *request UNUSED, i
 		add_network(s, &r.pools.v[i]);
 		add_free_devices(&s->tables, &r.pools.v[i]);
 	}
-	TABLE_FOR_EACH (row, s->tables.devices)
-		if (device_is_listed(&s->tables, device_row_of(row)))
-			add_device(s, device_row_of(row), &r);
+	FOR_EACH_DEVICE_ROW (row, &s->tables)
+		if (device_is_listed(&s->tables, row))
+			add_device(s, row, &r);
 	rpc_reply(call, &r, NULL);
 	rec_fini(api_method_info(API_POOLS)->result, &r);
 }

@@ -102,12 +102,9 @@ static void put_faults(const struct scraping *to)
 {
 	unsigned n[FAULT_MAX] = {};
 
-	TABLE_FOR_EACH (at, to->s->tables.devices) {
-		const struct device_row *row = device_row_of(at);
-
+	FOR_EACH_DEVICE_ROW (row, &to->s->tables)
 		for (size_t i = 0; i < row->faults.n && device_is_listed(&to->s->tables, row); i++)
 			n[row->faults.v[i].fault.v]++;
-	}
 	for (int fault = 0; fault < FAULT_MAX; fault++)
 		put(to, VALUES(fault_names[fault]), n[fault]);
 }
@@ -172,9 +169,9 @@ static bool has_problem(const struct alloc_row *row)
 
 static void count_rows(const struct scraping *to)
 {
-	TABLE_FOR_EACH (at, to->s->tables.devices)
-		find_tally(to, device_row_of(at)->manager, device_row_of(at)->pool)
-			->n[TALLY_DEVICES] += device_is_listed(&to->s->tables, device_row_of(at));
+	FOR_EACH_DEVICE_ROW (row, &to->s->tables)
+		find_tally(to, row->manager, row->pool)->n[TALLY_DEVICES] +=
+			device_is_listed(&to->s->tables, row);
 	FOR_EACH_ALLOC_ROW (row, &to->s->tables) {
 		struct tally_row *tally = find_tally(to, row->manager, row->logical_pool);
 

@@ -66,3 +66,9 @@ const struct monitor_row *monitor_row_of(const struct table_row *row);
 #define ALLOC_ROWS_(row, first, next)                                                          \
 	for (const struct table_row *row##_at = (first); row##_at; row##_at = NULL)            \
 		for (const struct alloc_row *row; (row = alloc_row_of(row##_at)); row##_at = (next))
+/* The same for all devices. */
+#define FOR_EACH_DEVICE_ROW(row, tables)                                                       \
+	for (const struct table_row *row##_at = table_first((tables)->devices); row##_at;      \
+		row##_at = NULL)                                                               \
+		for (const struct device_row *row; (row = device_row_of(row##_at));            \
+			row##_at = table_next(row##_at))
