@@ -36,12 +36,12 @@ static bool is_only_remembered(const struct alloc_row *row, const struct rec_ip 
 
 void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
 {
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct interface_options *i = config_interface(alloc_row_of(at)->config);
+	FOR_EACH_ALLOC_ROW (other, &s->tables) {
+		const struct interface_options *i = config_interface(other->config);
 
-		for (size_t n = 0; n < i->addresses.n && is_rival(row, alloc_row_of(at)); n++)
-			if (to->n < REC_MAX_ITEMS && !is_only_remembered(alloc_row_of(at),
-							     i->addresses.v[n].address))
+		for (size_t n = 0; n < i->addresses.n && is_rival(row, other); n++)
+			if (to->n < REC_MAX_ITEMS &&
+				!is_only_remembered(other, i->addresses.v[n].address))
 				strlist_add(to, i->addresses.v[n].address->text);
 	}
 }
@@ -63,9 +63,9 @@ const struct alloc_row *row_find_rival(
 	struct ip ip = {};
 
 	(void)ip_parse(address, &ip);
-	TABLE_FOR_EACH (at, s->tables.allocations)
-		if (has_address(alloc_row_of(at), ip) && is_rival(row, alloc_row_of(at)))
-			return alloc_row_of(at);
+	FOR_EACH_ALLOC_ROW (other, &s->tables)
+		if (has_address(other, ip) && is_rival(row, other))
+			return other;
 	return NULL;
 }
 

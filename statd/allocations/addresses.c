@@ -152,9 +152,8 @@ void addresses_keep(struct statd *s)
 	/* a claim that cannot be read may have any, as long as this process runs: see audit.c */
 	if ((!cni && !dhcp) || s->has_unreadable)
 		return;
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		cleanup_free char *id =
-			has_source(alloc_row_of(at)) ? row_address_id(alloc_row_of(at)) : NULL;
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		cleanup_free char *id = has_source(row) ? row_address_id(row) : NULL;
 
 		if (id)
 			strlist_add(&keep.ids, id);

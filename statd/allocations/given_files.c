@@ -59,10 +59,7 @@ void given_files_of_others(
 {
 	if (!(manager_type_parse(row->manager)->kinds & KINDS_PCI) && !row_has_rdma(row))
 		return;
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		const struct alloc_row *other = alloc_row_of(at);
-
+	FOR_EACH_ALLOC_ROW (other, &s->tables)
 		if (other != row && other->files.n > 0 && may_have_containers(other))
 			add_row(other, ret);
-	}
 }

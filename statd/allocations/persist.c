@@ -168,11 +168,11 @@ void status_follow_rows(struct statd *s, const struct claim_ref *claim, unsigned
 	struct err err;
 	size_t n = 0;
 
-	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim->uid) {
-		if (row_is_unfinished(alloc_row_of(at)))
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim->uid) {
+		if (row_is_unfinished(row))
 			continue;
 		rows = xrealloc(rows, n + 1, sizeof(*rows));
-		rows[n++] = alloc_row_of(at);
+		rows[n++] = row;
 	}
 	if (n == 0 && !claim_has_monitors(s, claim->uid)) {
 		status_queue_remove(&s->status, claim);
@@ -187,12 +187,11 @@ void status_follow_rows(struct statd *s, const struct claim_ref *claim, unsigned
 
 bool status_follow_claim(struct statd *s, const char *claim_uid, unsigned delay_ms)
 {
-	FOR_EACH_ROW (at, s, ALLOC_BY_CLAIM, claim_uid) {
-		const struct claim_ref claim = row_claim(alloc_row_of(at));
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid) {
+		const struct claim_ref claim = row_claim(row);
 
 		/* a device whose free has failed loses the entry that calls it ready */
-		if (row_is_unfinished(alloc_row_of(at)) &&
-			!problem_find(alloc_row_of(at), PROBLEM_FAILED))
+		if (row_is_unfinished(row) && !problem_find(row, PROBLEM_FAILED))
 			continue;
 		status_follow_rows(s, &claim, delay_ms);
 		return true;

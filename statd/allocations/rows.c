@@ -115,8 +115,8 @@ bool row_is_of_claim(const struct alloc_row *row, const char *claim)
 
 bool claim_is_of_pod(const struct statd *s, const char *claim, const char *pod_uid)
 {
-	FOR_EACH_ROW (at, s, ALLOC_BY_POD, pod_uid)
-		if (row_is_of_claim(alloc_row_of(at), claim))
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod_uid)
+		if (row_is_of_claim(row, claim))
 			return true;
 	return false;
 }

@@ -82,9 +82,9 @@ static void read_services(struct goal *g)
 {
 	bool is_needed = false;
 
-	FOR_EACH_ROW (at, g->s, ALLOC_BY_POD, attach_of(g)->pod.uid)
-		is_needed |= row_needs_services(g->s, alloc_row_of(at)) &&
-			     !str_equal(alloc_row_of(at)->sandbox_id, g->sandbox->id);
+	FOR_EACH_ALLOC_ROW_WITH (row, &g->s->tables, ALLOC_BY_POD, attach_of(g)->pod.uid)
+		is_needed |= row_needs_services(g->s, row) &&
+			     !str_equal(row->sandbox_id, g->sandbox->id);
 	if (is_needed && service_subnets_are_awaited(&g->s->service_subnets)) {
 		goal_repeat_step(g);
 		goal_pause(g, SERVICES_PAUSE_MS);

@@ -180,8 +180,8 @@ void step_audit(struct goal *g, struct allocation *none UNUSED)
 	if (s->goals.audits[a->manager] == g)
 		s->goals.audits[a->manager] = NULL;
 	/* rows are sorted by device, not by claim, so a UID may occur several times */
-	TABLE_FOR_EACH (at, s->tables.allocations)
-		strlist_add(&request.claim_uids, alloc_row_of(at)->claim_uid);
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		strlist_add(&request.claim_uids, row->claim_uid);
 	for (size_t i = 0; i < s->broken.n; i++)
 		if (!str_equal(s->broken.v[i], a->claim_uid))
 			strlist_add(&request.claim_uids, s->broken.v[i]);

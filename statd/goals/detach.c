@@ -106,9 +106,9 @@ void detach_start(struct statd *s, struct rpc_call *call, const struct pod_detac
 	d->pod_uid = xstrdup(pod->pod_uid);
 	d->sandbox_id = xstrdup(pod->sandbox_id);
 	d->is_early = pod->is_early.v && call;
-	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, pod->sandbox_id)
-		if (is_of_pod(alloc_row_of(at), pod->pod_uid))
-			(void)queue_add_claim(&d->goal, alloc_row_of(at)->claim_uid);
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, pod->sandbox_id)
+		if (is_of_pod(row, pod->pod_uid))
+			(void)queue_add_claim(&d->goal, row->claim_uid);
 	if (d->goal.turns || !has_rows) /* else it is another pod's sandbox */
 		sandbox_end(s, pod->sandbox_id);
 	queue_enter(&d->goal);

@@ -55,8 +55,8 @@ void holders_find(
 	for (size_t i = 0; i < devices.n && !has_devices; i++) {
 		const struct device_row *known = device_row_get(&s->tables, devices.v[i]);
 
-		FOR_EACH_ROW (at, s, ALLOC_BY_DEVICE, devices.v[i])
-			consider(&search, alloc_row_of(at));
+		FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_DEVICE, devices.v[i])
+			consider(&search, row);
 		if (known)
 			consider(&search, overlap_find(&s->tables, known->device));
 	}

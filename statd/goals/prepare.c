@@ -478,8 +478,8 @@ static json_t *make_status(const struct prepare *p)
 /* An attach changes the status again: one write then has both changes. */
 static unsigned status_delay_ms(const struct prepare *p)
 {
-	FOR_EACH_ROW (at, p->goal.s, ALLOC_BY_CLAIM, p->ref.uid)
-		if (row_needs_attach(alloc_row_of(at)))
+	FOR_EACH_ALLOC_ROW_WITH (row, &p->goal.s->tables, ALLOC_BY_CLAIM, p->ref.uid)
+		if (row_needs_attach(row))
 			return (unsigned)p->goal.s->options->status_delay_ms;
 	return STATUS_DELAY_MS;
 }

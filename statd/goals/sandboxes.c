@@ -39,16 +39,15 @@ void pod_check(const struct statd *s, const struct pod_ref *pod, struct pod_chec
 	const struct sandbox *sandbox = sandbox_find(&s->sandboxes, pod->sandbox_id);
 
 	*ret = (struct pod_check_result){.wanted = {0, true}, .there = {0, true}};
-	FOR_EACH_ROW (at, s, ALLOC_BY_POD, pod->pod_uid) {
-		if (!row_needs_attach(alloc_row_of(at)))
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, pod->pod_uid) {
+		if (!row_needs_attach(row))
 			continue;
 		ret->wanted.v++;
 		ret->there.v += sandbox && !sandbox->attaches &&
-				row_is_attached(s, alloc_row_of(at), pod->sandbox_id);
+				row_is_attached(s, row, pod->sandbox_id);
 	}
-	FOR_EACH_ROW (at, s, ALLOC_BY_POD, POD_UNKNOWN)
-		ret->wanted.v += row_may_be_of(alloc_row_of(at), pod->pod_uid) &&
-				 row_needs_attach(alloc_row_of(at));
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_POD, POD_UNKNOWN)
+		ret->wanted.v += row_may_be_of(row, pod->pod_uid) && row_needs_attach(row);
 	for (size_t i = 0; i < pod->claims.n; i++)
 		ret->wanted.v += !claim_is_of_pod(s, pod->claims.v[i], pod->pod_uid);
 }
@@ -127,9 +126,9 @@ static bool lacks_devices(
 
 static void add_path(const struct statd *s, const char *sandbox_id, struct strmap *paths)
 {
-	FOR_EACH_ROW (at, s, ALLOC_BY_SANDBOX, sandbox_id)
-		if (alloc_row_of(at)->netns_path) {
-			strmap_put(paths, sandbox_id, alloc_row_of(at)->netns_path);
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, sandbox_id)
+		if (row->netns_path) {
+			strmap_put(paths, sandbox_id, row->netns_path);
 			return;
 		}
 }

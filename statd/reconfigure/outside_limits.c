@@ -25,8 +25,8 @@ void outside_limits_describe(const struct statd *s, struct strlist *to)
 {
 	size_t n = 0;
 
-	TABLE_FOR_EACH (at, s->tables.allocations) {
-		cleanup_free char *text = describe(s, alloc_row_of(at));
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		cleanup_free char *text = describe(s, row);
 
 		if (text && n++ < MAX_DESCRIBED)
 			strlist_add(to, text);

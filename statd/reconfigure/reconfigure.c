@@ -100,8 +100,8 @@ bool manager_is_wanted(const struct statd *s, enum peer_role manager)
 
 	if (record || config_section(&s->config, manager_types[manager]))
 		return true;
-	TABLE_FOR_EACH (row, s->tables.allocations)
-		if (manager_type_parse(alloc_row_of(row)->manager) == manager_types[manager])
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		if (manager_type_parse(row->manager) == manager_types[manager])
 			return true;
 	return false;
 }

@@ -74,8 +74,8 @@ static void reply_rows(struct statd *s, struct rpc_call *call, const struct tabl
 			if (device_is_listed(t, row))
 				r.devices.v[r.devices.n++] = *row;
 	if (!only || only == t->allocations)
-		TABLE_FOR_EACH (row, t->allocations)
-			r.allocations.v[r.allocations.n++] = *alloc_row_of(row);
+		FOR_EACH_ALLOC_ROW (row, t)
+			r.allocations.v[r.allocations.n++] = *row;
 	rpc_reply(call, &r, NULL);
 	free(r.devices.v);
 	free(r.allocations.v);

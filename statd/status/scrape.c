@@ -113,9 +113,9 @@ static void put_problem_kinds(const struct scraping *to)
 {
 	unsigned n[PROBLEM_MAX] = {};
 
-	TABLE_FOR_EACH (at, to->s->tables.allocations)
-		for (size_t i = 0; i < alloc_row_of(at)->problems.n; i++)
-			n[alloc_row_of(at)->problems.v[i].kind.v]++;
+	FOR_EACH_ALLOC_ROW (row, &to->s->tables)
+		for (size_t i = 0; i < row->problems.n; i++)
+			n[row->problems.v[i].kind.v]++;
 	for (int kind = 0; kind < PROBLEM_MAX; kind++)
 		put(to, VALUES(problem_names[kind]), n[kind]);
 }

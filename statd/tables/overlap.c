@@ -42,11 +42,11 @@ const struct alloc_row *overlap_find(const struct tables *tables, const struct d
 			tables->allocations, ALLOC_BY_DEVICE, device->part_of));
 	if (!device->parts.set)
 		return NULL;
-	TABLE_FOR_EACH (row, tables->allocations) {
-		const struct device *other = device_of(tables, alloc_row_of(row));
+	FOR_EACH_ALLOC_ROW (row, tables) {
+		const struct device *other = device_of(tables, row);
 
 		if (other && is_part_of(other, device))
-			return alloc_row_of(row);
+			return row;
 	}
 	return NULL;
 }
