@@ -6,6 +6,7 @@
 
 #include "common/wire/api_address.h"
 #include "common/wire/api_diagnosis.h"
+#include "common/wire/api_front.h"
 #include "common/wire/api_internal.h"
 #include "common/wire/api_netns.h"
 

@@ -28,6 +28,7 @@ struct front_state {
 struct claim_ref {
 	char *namespace, *name, *uid;
 };
+extern const struct rec_desc rec_claim_ref;
 #define ATTRIBUTE_BOND_MEMBER                                                                  \
 	"bondMember" /* of a member of a bond: its own link; if_name is the bond */
 struct prepared_device {

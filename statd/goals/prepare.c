@@ -183,9 +183,7 @@ static void prepare_free(struct prepare *p)
 	free(p->pod_name);
 	free(p->refused_pod_uid);
 	free(p->refusal);
-	free(p->ref.namespace);
-	free(p->ref.name);
-	free(p->ref.uid);
+	rec_fini(&rec_claim_ref, &p->ref);
 	free(p);
 }
 
@@ -761,8 +759,7 @@ void prepare_start(struct statd *s, struct rpc_call *call, const struct claim_re
 	p->goal.retry.wakes |= WAKE_DEVICE;
 	p->goal.retry.drop = drop;
 	p->goal.retry.is_of_a_job = rpc_call_is_local(call);
-	p->ref = (struct claim_ref){
-		xstrdup(ref->namespace), xstrdup(ref->name), xstrdup(ref->uid)};
+	rec_copy(&rec_claim_ref, &p->ref, ref);
 	p->is_last_of_command = is_last_of_command;
 	p->since_ms = now_ms();
 	p->alarm.run = on_alarm;

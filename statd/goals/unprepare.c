@@ -127,9 +127,7 @@ static void end(struct goal *g)
 					  : "no allocation found for claim");
 	}
 	goal_fini(g);
-	free(u->ref.namespace);
-	free(u->ref.name);
-	free(u->ref.uid);
+	rec_fini(&rec_claim_ref, &u->ref);
 	free(u);
 }
 
@@ -143,7 +141,6 @@ void unprepare_start(struct statd *s, struct rpc_call *call, const struct claim_
 	struct unprepare *u = xcalloc(1, sizeof(*u));
 
 	goal_init(&u->goal, &type, s, call, DUE(STEP_CHOOSE) | DUE(STEP_UNDO));
-	u->ref = (struct claim_ref){
-		xstrdup(ref->namespace), xstrdup(ref->name), xstrdup(ref->uid)};
+	rec_copy(&rec_claim_ref, &u->ref, ref);
 	goal_request(&u->goal, ref->uid);
 }

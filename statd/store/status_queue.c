@@ -62,9 +62,7 @@ static void entry_remove(struct status_entry *e)
 	HASH_DEL(e->queue->by_uid, e);
 	free(e->devices);
 	forget_seen(e);
-	free(e->claim.namespace);
-	free(e->claim.name);
-	free(e->claim.uid);
+	rec_fini(&rec_claim_ref, &e->claim);
 	free(e);
 }
 
@@ -99,8 +97,7 @@ static struct status_entry *entry_for(
 			DL_DELETE(q->first, e);
 	} else {
 		e = NEW(struct status_entry, .queue = q);
-		e->claim = (struct claim_ref){xstrdup(claim->namespace), xstrdup(claim->name),
-			xstrdup(claim->uid)};
+		rec_copy(&rec_claim_ref, &e->claim, claim);
 		HASH_ADD_KEYPTR(hh, q->by_uid, e->claim.uid, strlen(e->claim.uid), e);
 	}
 	e->due_ms = now_ms() + delay_ms;

@@ -60,9 +60,7 @@ static void write_end(struct write *w, const struct err *err)
 	w->cb(w->ctx, err);
 	json_decref(w->devices);
 	free(w->driver_name);
-	free(w->ref.namespace);
-	free(w->ref.name);
-	free(w->ref.uid);
+	rec_fini(&rec_claim_ref, &w->ref);
 	free(w);
 }
 
