@@ -130,7 +130,7 @@ static void serve_manager_hello(
 			result.record = record;
 		}
 		result.config = section ? section : none;
-		peer_set_left_open(&s->peers, role, hello->left_open);
+		str_replace(&s->peers.peer[role].left_open, hello->left_open);
 		rpc_reply(call, &result, NULL);
 		if (role < PEER_NETNSD) {
 			reconfigure_done(s, role);
@@ -260,7 +260,7 @@ static void serve_front_hello(
 		rpc_reply_err(call, &err);
 		return;
 	}
-	peer_set_left_open(&s->peers, role, hello->left_open);
+	str_replace(&s->peers.peer[role].left_open, hello->left_open);
 	rpc_reply(call, &result, NULL);
 	if (!table_is_initialized(s->tables.allocations))
 		return;

@@ -188,11 +188,11 @@ static void expect_peers(struct statd *s)
 		if (!config_section(&s->config, manager_types[m]))
 			continue;
 		table_expect(s->tables.devices, initializer);
-		peer_expect(&s->peers, (enum peer_role)m);
+		s->peers.peer[m].expected = true;
 	}
 	for (int r = PEER_NETNSD; r < PEER_ROLE_MAX; r++)
 		if (!s->options->standalone || (r != PEER_DRAPLUGIND && r != PEER_NRIHOOKD))
-			peer_expect(&s->peers, (enum peer_role)r);
+			s->peers.peer[r].expected = true;
 	expect_address_peers(s);
 }
 
@@ -202,10 +202,10 @@ static void expect_peers(struct statd *s)
 {
 	struct identity id;
 
-	if (daemon_user_parse(given ? given : usual, &id, err) == 0)
-		peer_set_user(&s->peers, role, id.uid);
-	else if (given)
-		return err_wrap(err, "--%s-user", peer_role_name(role));
+	if (daemon_user_parse(given ? given : usual, &id, err) < 0)
+		return given ? err_wrap(err, "--%s-user", peer_role_name(role)) : 0;
+	s->peers.peer[role].has_user = true;
+	s->peers.peer[role].uid = id.uid;
 	return 0;
 }
 
@@ -213,13 +213,9 @@ static void expect_peers(struct statd *s)
 {
 	for (int r = 0; r < PEER_DRAPLUGIND; r++) {
 		const char *program = peer_role_name((enum peer_role)r);
-		gid_t group;
 
-		if (!program)
-			continue;
-		if (process_group_find(program, &group, err) < 0)
+		if (program && process_group_find(program, &s->peers.peer[r].group, err) < 0)
 			return -1;
-		peer_set_group(&s->peers, (enum peer_role)r, group);
 	}
 	return 0;
 }

@@ -123,22 +123,6 @@ void peers_fini(struct peers *peers)
 	*peers = (struct peers){};
 }
 
-void peer_expect(struct peers *peers, enum peer_role role)
-{
-	peers->peer[role].expected = true;
-}
-
-void peer_set_user(struct peers *peers, enum peer_role role, uid_t uid)
-{
-	peers->peer[role].has_user = true;
-	peers->peer[role].uid = uid;
-}
-
-void peer_set_group(struct peers *peers, enum peer_role role, gid_t group)
-{
-	peers->peer[role].group = group;
-}
-
 [[nodiscard]] static int wrong_user(const struct peer *p, const struct rpc_peer *who, const char *role, struct err *err)
 {
 	if (who->uid != 0)
@@ -204,11 +188,6 @@ int peer_connected(
 	if (old && old != conn)
 		rpc_conn_close(old, "the process has a new connection");
 	return 0;
-}
-
-void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open)
-{
-	str_replace(&peers->peer[role].left_open, left_open);
 }
 
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,

@@ -53,9 +53,6 @@ enum peer_role peer_role_of_front(const char *role);
 
 void peers_init(struct peers *peers);
 void peers_fini(struct peers *peers);
-void peer_expect(struct peers *peers, enum peer_role role);
-void peer_set_user(struct peers *peers, enum peer_role role, uid_t uid);
-void peer_set_group(struct peers *peers, enum peer_role role, gid_t group);
 /* Checks that the peer's user and group permit the role and its calls; ERR_CONFLICT if not. So
  * a compromised process cannot take another's role. */
 [[nodiscard]] int peer_check_user(const struct peers *peers, enum peer_role role, const struct rpc_conn *conn,
@@ -75,8 +72,6 @@ bool peer_has_published(const struct peer *peer); /* a manager has reported its 
 bool peer_is_registered(const struct peer *peer);
 /* Whether a front is registered, but about to stop. */
 bool peer_is_draining(const struct peer *peer);
-/* Saves what the kernel cannot restrict for the peer, from its hello; NULL: nothing. */
-void peer_set_left_open(struct peers *peers, enum peer_role role, const char *left_open);
 /* Replaces the peer's notes. They are deleted when it disconnects. */
 void peer_set_notes(struct peers *peers, enum peer_role role, const struct strlist *notes,
 	const struct lacks *lacks);

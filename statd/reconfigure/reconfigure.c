@@ -158,7 +158,7 @@ static void configure_manager(struct statd *s, enum peer_role manager)
 
 static void enable_manager(struct statd *s, enum peer_role manager)
 {
-	peer_expect(&s->peers, manager);
+	s->peers.peer[manager].expected = true;
 	if (s->sleepers[manager])
 		rpc_conn_close(take_ptr(s->sleepers[manager]), "the manager is enabled now");
 	if (!peer_conn(&s->peers, manager))
