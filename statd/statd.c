@@ -317,11 +317,6 @@ static bool has_records(void *ctx)
 	return records_are_current(&s->records);
 }
 
-static void on_waiting(void *ctx, const char *what)
-{
-	statd_wait_for(ctx, "%s", what);
-}
-
 static void on_no_cluster(void *ctx)
 {
 	struct statd *s = ctx;
@@ -333,7 +328,7 @@ static const struct cluster_owner cluster_owner = {
 	.complete = on_complete,
 	.connected = on_connected,
 	.has_records = has_records,
-	.waiting = on_waiting,
+	.waiting = statd_wait_for,
 	.failed = on_no_cluster,
 	.reconfigure = reconfigure_apply,
 	.judge = judge_config,

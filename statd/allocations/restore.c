@@ -268,11 +268,14 @@ static void on_problem(void *ctx UNUSED, const char *text)
 
 static void retry_listing(struct statd *s, const struct err *err)
 {
+	cleanup_free char *what =
+		xasprintf("the claims, which cannot be read: %s", err->message);
+
 	if (s->stopping)
 		return;
 	LOG(ERROR, FIELDS(F("err", err->message)),
 		"cannot read the claims; retrying until it works");
-	statd_wait_for(s, "the claims, which cannot be read: %s", err->message);
+	statd_wait_for(s, what);
 	retry_later(&s->goals.retries, &s->restore_retry, PEER_NONE, RETRY_NO_LIMIT);
 }
 

@@ -15,15 +15,10 @@ void statd_job_end(struct statd *s)
 		s->life->idle(s);
 }
 
-void statd_wait_for(struct statd *s, const char *fmt, ...)
+void statd_wait_for(void *statd, const char *what)
 {
-	cleanup_buf struct buf text = BUF_INIT;
-	va_list ap;
+	struct statd *s = statd;
 
-	va_start(ap, fmt);
-	buf_vprintf(&text, fmt, ap);
-	va_end(ap);
-	free(s->waiting);
-	s->waiting = buf_take(&text);
-	daemon_status("waiting for %s", s->waiting);
+	str_replace(&s->waiting, what);
+	daemon_status("waiting for %s", what);
 }

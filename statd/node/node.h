@@ -206,5 +206,4 @@ void statd_job_begin(struct statd *s);
 void statd_job_end(struct statd *s);
 
 /* Sets the description of what the start waits for. */
-void statd_wait_for(struct statd *s, const char *fmt, ...)
-	__attribute__((format(printf, 2, 3)));
+void statd_wait_for(void *statd, const char *what);
