@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "common/base/cli.h"
+#include "common/record/json_member.h"
 #include "statd/claims/claim.h"
 #include "statd/claims/claim_mask.h"
 #include "statd/plan/examine.h"
@@ -20,11 +21,6 @@ struct names {
 	char *driver, *node;
 };
 
-static char *text_in(const json_t *root, const char *outer, const char *inner)
-{
-	return xstrdup_opt(json_string_value(json_object_get(json_object_get(root, outer), inner)));
-}
-
 /* A text without syntax has one mistake: nothing behind it can be read. */
 static void check_config(
 	const struct statd_options *o, struct names *names, struct strlist *mistakes)
@@ -37,8 +33,10 @@ static void check_config(
 		strlist_add(mistakes, err.message);
 		return;
 	}
-	names->driver = text_in(doc_root(doc), "spec", "driverName");
-	names->node = text_in(doc_root(doc), "metadata", "name");
+	names->driver =
+		xstrdup_opt(json_string_value(json_at(doc_root(doc), "spec", "driverName")));
+	names->node =
+		xstrdup_opt(json_string_value(json_at(doc_root(doc), "metadata", "name")));
 	doc_collect(doc, mistakes);
 	(void)config_decode(doc_root(doc), doc, o->node_name, &config, &err);
 	network_messages_add_names(json_object_get(doc_root(doc), "spec"), mistakes);

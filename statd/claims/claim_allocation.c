@@ -16,6 +16,8 @@
 #include "statd/addresses/claim_defaults.h"
 #include "statd/claims/claim_internal.h"
 
+#include "common/record/json_member.h"
+
 int plan_item_error(const struct plan_item *item, struct err *err)
 {
 	if (item->is_example)
@@ -123,8 +125,7 @@ static bool request_matches(const char *name, const char *request)
 /* NULL: the claim does not list its requests. */
 static const json_t *spec_requests(const struct claim *claim)
 {
-	const json_t *requests =
-		json_object_get(json_object_get(claim->spec, "devices"), "requests");
+	const json_t *requests = json_at(claim->spec, "devices", "requests");
 
 	return json_array_size(requests) > 0 ? requests : NULL;
 }

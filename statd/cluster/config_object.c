@@ -76,7 +76,7 @@ static json_t *saved_in_status(const struct config_object *o)
 /* They keep their sections, by which they free what claims have. */
 static void disable_managers(const json_t *saved)
 {
-	json_t *managers = json_object_get(json_object_get(saved, "spec"), "deviceManagerConfigs"), *section;
+	json_t *managers = json_at(saved, "spec", "deviceManagerConfigs"), *section;
 	const char *name;
 
 	json_object_foreach (managers, name, section)
@@ -190,7 +190,7 @@ static void set_fields(struct config_object *o, const json_t *object)
 	json_decref(o->guard);
 	o->fields = own_fields_of(spec);
 	o->guard = spec ? own_fields_guard(spec, "/spec") : NULL;
-	o->fields_generation = json_integer_value(json_object_get(json_object_get(object, "metadata"), "generation"));
+	o->fields_generation = json_integer_value(json_at(object, "metadata", "generation"));
 }
 
 /* For an object that this process has not seen yet. */

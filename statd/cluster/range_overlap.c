@@ -3,6 +3,7 @@
 
 #include "common/base/log.h"
 #include "common/kube/objects/network_addresses.h"
+#include "common/record/json_member.h"
 #include "statd/cluster/config_object.h"
 
 #define AGAIN_MS  30000
@@ -29,8 +30,7 @@ static void set_message(struct range_overlap *o, char *message)
 static void on_object(void *ctx, const json_t *object)
 {
 	struct range_overlap *o = ctx;
-	const char *name =
-		json_string_value(json_object_get(json_object_get(object, "metadata"), "name"));
+	const char *name = json_string_value(json_at(object, "metadata", "name"));
 	cleanup_ip_set struct ip_set its =
 		address_ranges_of_spec(json_object_get(object, "spec"));
 	cleanup_ip_set struct ip_set both = ip_set_common(&its, &o->own);

@@ -47,8 +47,7 @@ static void on_services_event(void *ctx, enum kube_event event, const json_t *ob
 	if (event == KUBE_DELETED)
 		(void)json_object_del(all->objects, name);
 	else
-		(void)json_object_set(all->objects, name,
-			json_object_get(json_object_get(object, "spec"), "cidrs"));
+		(void)json_object_set(all->objects, name, json_at(object, "spec", "cidrs"));
 	if (!all->is_listing)
 		collect_subnets(all);
 }

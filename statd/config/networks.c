@@ -415,9 +415,9 @@ static void prepare(struct expansion *x, const struct network_list *networks)
 	json_auto_t *owned = json_object();
 	int64_t left = NODE_CHILDREN, n_default = 0;
 
-	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "macvlan"), "ifaces"))
+	JSON_FOR_EACH (iface, json_at(sections, "macvlan", "ifaces"))
 		left -= json_integer_value(json_object_get(iface, "count"));
-	JSON_FOR_EACH (iface, json_object_get(json_object_get(sections, "sriov"), "ifaces"))
+	JSON_FOR_EACH (iface, json_at(sections, "sriov", "ifaces"))
 		(void)json_object_set_new(x->parents, text_at(iface, "ifName"), json_true());
 	LIST_FOR_EACH (const struct network, n, networks) {
 		const char *section = manager_type_parse(network_manager(n))->section;

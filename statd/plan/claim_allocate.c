@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "statd/plan/claim_capacity.h"
 #include "statd/claims/claim_form.h"
 #include "statd/claims/claim_internal.h"
@@ -415,7 +416,7 @@ static char *lasting_name(const struct allocate_owner *owner, const char *in_fil
 
 const char *claim_allocated_name(const json_t *claim)
 {
-	return text_at(json_object_get(json_object_get(claim, "metadata"), "annotations"), CLAIM_POD_CLAIM_NAME);
+	return text_at(json_at(claim, "metadata", "annotations"), CLAIM_POD_CLAIM_NAME);
 }
 
 int claim_allocate(const struct allocate_rules *rules, const struct allocate_owner *owner,

@@ -150,7 +150,7 @@ json_t *capacity_book(const struct tables *tables, const struct device *device, 
 		if (!json_object_get(capacities, requests->v[i].key))
 			return NULL;
 	JSON_FOR_EACH_MEMBER (name, capacity, capacities) {
-		const json_t *preset = json_object_get(json_object_get(capacity, "requestPolicy"), "default");
+		const json_t *preset = json_at(capacity, "requestPolicy", "default");
 		const char *text = strmap_get(requests, name);
 
 		if (!text)

@@ -32,8 +32,7 @@ bool plan_needs_owner(const struct plan *plan, const struct address_pool_list *p
 
 bool pod_is_of_stateful_set(const json_t *pod)
 {
-	JSON_FOR_EACH (
-		owner, json_object_get(json_object_get(pod, "metadata"), "ownerReferences"))
+	JSON_FOR_EACH (owner, json_at(pod, "metadata", "ownerReferences"))
 		if (str_equal(text_at(owner, "kind"), "StatefulSet"))
 			return true;
 	return false;

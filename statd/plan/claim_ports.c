@@ -42,8 +42,7 @@ static const json_t *find_port(const json_t *pod, const char *wanted, struct buf
 	static const char *const lists[] = {"containers", "initContainers"};
 
 	for (size_t l = 0; l < ARRAY_SIZE(lists); l++)
-		JSON_FOR_EACH (
-			container, json_object_get(json_object_get(pod, "spec"), lists[l]))
+		JSON_FOR_EACH (container, json_at(pod, "spec", lists[l]))
 			JSON_FOR_EACH (port, json_object_get(container, "ports")) {
 				const char *name =
 					json_string_value(json_object_get(port, "name"));

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "common/record/json_member.h"
 #include "statd/addresses/claim_routes.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/claims/claim_internal.h"
@@ -107,7 +108,7 @@ static void read_configs(struct examining *x, const json_t *list, const char *pa
 /* Appends the parameters of a class, as far as they can be read: its mistakes are its own. */
 static void add_class(const char *driver_name, const json_t *class, struct own_configs *to)
 {
-	const json_t *list = json_object_get(json_object_get(class, "spec"), "config");
+	const json_t *list = json_at(class, "spec", "config");
 	struct err err;
 
 	if (json_array_size(list) > CLAIM_MAX_CONFIGS)
@@ -571,7 +572,7 @@ static void examine_pairs(const struct examining *x)
 
 static void examine_claim(struct examining *x, const json_t *object, const char *path)
 {
-	json_t *allocation = json_object_get(json_object_get(object, "status"), "allocation");
+	json_t *allocation = json_at(object, "status", "allocation");
 	json_t *devices = json_object_get(allocation, "devices");
 	struct claim_allocation_devices parts = {json_object_get(devices, "results"), json_object_get(devices, "config")};
 	struct claim_allocation of_claim = {&parts};

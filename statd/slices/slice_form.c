@@ -75,9 +75,8 @@ static uint64_t add(uint64_t digest, const json_t *node)
 uint64_t slice_digest(const json_t *object)
 {
 	json_auto_t *spec = json_copy(json_object_get(object, "spec"));
-	const json_t *devices = json_object_get(json_object_get(object, "spec"), "devices");
-	uint64_t digest = digest_of(
-		json_object_get(json_object_get(object, "metadata"), "ownerReferences"));
+	const json_t *devices = json_at(object, "spec", "devices");
+	uint64_t digest = digest_of(json_at(object, "metadata", "ownerReferences"));
 
 	(void)json_object_del(spec, "pool");
 	(void)json_object_del(spec, "devices");

@@ -26,6 +26,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "common/record/json_member.h"
 #include "statd/slices/slice_form.h"
 #include "statd/slices/slice_pace.h"
 #include "statd/slices/slice_plan.h"
@@ -339,8 +340,7 @@ static void set_owner(struct sink_kube *s, const char *node_uid)
 
 static void on_node(void *ctx, const struct kube_error *error, const json_t *object)
 {
-	const char *uid = json_string_value(
-		json_object_get(json_object_get(object, "metadata"), "uid"));
+	const char *uid = json_string_value(json_at(object, "metadata", "uid"));
 	struct sink_kube *s = ctx;
 
 	s->call = NULL;

@@ -108,7 +108,7 @@ struct claim_lookup {
 static void on_waiting_claim_read(void *ctx, const struct err *err, const json_t *claim)
 {
 	cleanup_free struct claim_lookup *lookup = ctx;
-	const json_t *pods = json_object_get(json_object_get(claim, "status"), "reservedFor");
+	const json_t *pods = json_at(claim, "status", "reservedFor");
 
 	if (err ? err->kind == ERR_NOT_FOUND : json_array_size(pods) == 0) {
 		address_wants_end(

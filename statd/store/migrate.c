@@ -101,7 +101,7 @@ static void add_problems(const json_t *old, struct alloc_row *row)
 	problem_put(row, PROBLEM_NOT_CLEAN, old_text(old, "NotClean"), unknown);
 	if (file_numbers_have_changed(&row->files))
 		problem_put(row, PROBLEM_RESTART_NEEDED, RESTART_NEEDED_TEXT, unknown);
-	add_silence(json_object_get(json_object_get(old, "Routers"), "problem"), row);
+	add_silence(json_at(old, "Routers", "problem"), row);
 	if (old_text(old, "Note"))
 		add_note(old_text(old, "Note"), row);
 }
@@ -112,7 +112,7 @@ static void add_problems(const json_t *old, struct alloc_row *row)
  * pods that wait for one. */
 static void keep_default_routes(const json_t *old, struct device_config *config)
 {
-	const json_t *learnt = json_object_get(json_object_get(old, "Config"), "learnt");
+	const json_t *learnt = json_at(old, "Config", "learnt");
 
 	for (int v6 = 0; v6 < 2 && !old_flag(learnt, "awaitsGateway"); v6++)
 		if (routes_miss_default(config, v6))

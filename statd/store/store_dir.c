@@ -168,7 +168,7 @@ static char *status_name(const char *file, size_t n_claims, const json_t *claim)
 	if (strcmp(metadata_text(written, "uid"), metadata_text(claim, "uid")) != 0 ||
 		!json_is_object(status))
 		return 0;
-	devices = json_copy(json_object_get(json_object_get(written, "status"), "devices"));
+	devices = json_copy(json_at(written, "status", "devices"));
 	JSON_FOR_EACH (entry, json_object_get(status, "devices"))
 		if (strcmp(text_at(entry, "driver"), s->base.driver_name) != 0)
 			(void)json_array_append_new(devices, json_shared(entry));

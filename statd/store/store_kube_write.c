@@ -92,7 +92,7 @@ static bool has_ours(const struct write *w, const json_t *devices)
 /* A field whose feature is switched off is dropped by the server without an error. */
 [[nodiscard]] static int check_kept(const struct write *w, const json_t *answer, struct err *err)
 {
-	const json_t *kept = json_object_get(json_object_get(answer, "status"), "devices");
+	const json_t *kept = json_at(answer, "status", "devices");
 
 	if (!answer || !has_ours(w, w->devices) ||
 		has_ours(w, kept))
@@ -270,9 +270,9 @@ static bool is_written(const struct write *w, const json_t *devices)
 
 static bool is_allocated_here(const struct write *w, const json_t *claim)
 {
-	const json_t *allocation = json_object_get(json_object_get(claim, "status"), "allocation");
+	const json_t *allocation = json_at(claim, "status", "allocation");
 
-	return has_ours(w, json_object_get(json_object_get(allocation, "devices"), "results"));
+	return has_ours(w, json_at(allocation, "devices", "results"));
 }
 
 static void on_read(struct op *op, const struct err *err, const struct op_answer *answer)
@@ -286,7 +286,7 @@ static void on_read(struct op *op, const struct err *err, const struct op_answer
 		return;
 	}
 	meta = json_object_get(answer->object, "metadata");
-	devices = json_object_get(json_object_get(answer->object, "status"), "devices");
+	devices = json_at(answer->object, "status", "devices");
 	if (!str_equal(json_string_value(json_object_get(meta, "uid")), w->ref.uid)) {
 		write_conflict(w, "was replaced by another of its name");
 		return;
