@@ -20,7 +20,6 @@
 /* The first six bytes of SipHash-2-4, with a key of zeros, of the parts and a NUL after each. */
 char *device_identity_mac(const struct device_identity *identity)
 {
-	static const uint8_t key[SIPHASH_KEY_SIZE] = {};
 	cleanup_free char *position = xasprintf("%zu", identity->position);
 	const char *const parts[] = {identity->cluster_id, identity->namespace,
 		identity->pod_name, identity->pod_claim_name, identity->claim_name,
@@ -30,7 +29,7 @@ char *device_identity_mac(const struct device_identity *identity)
 
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
 		buf_put(&text, parts[i], strlen(parts[i]) + 1);
-	hash = siphash24(key, text.data, text.len);
+	hash = siphash_stable(text.data, text.len);
 	return xasprintf("%02x:%02x:%02x:%02x:%02x:%02x",
 		((uint8_t)hash & ~MAC_MULTICAST) | MAC_LOCAL, (uint8_t)(hash >> 8),
 		(uint8_t)(hash >> 16), (uint8_t)(hash >> 24), (uint8_t)(hash >> 32),

@@ -80,10 +80,9 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 /* A fixed key keeps the hash stable across restarts. */
 static uint32_t lasting_hash(const json_t *settings)
 {
-	static const uint8_t key[SIPHASH_KEY_SIZE];
 	cleanup_free char *text = json_canonical(settings);
 
-	return (uint32_t)siphash24(key, text, strlen(text));
+	return (uint32_t)siphash_stable(text, strlen(text));
 }
 
 static uint32_t devices_id(const struct node_config *config)
