@@ -69,11 +69,10 @@ struct device_access *row_access(const struct alloc_row *row)
 {
 	static const struct device_config no_config;
 	static const struct device_needs no_needs;
-	static const struct learnt nothing;
 	const struct device_config *c = row->config ? row->config : &no_config;
 	const struct device_needs *needs =
 		row->prepared->needs ? row->prepared->needs : &no_needs;
-	const struct learnt *learnt = c->learnt ? c->learnt : &nothing;
+	const struct learnt *learnt = learnt_of(c);
 	const char *resource = row->multus ? row->multus->resource_name : learnt->resource_name;
 	const bool is_of_function = needs->vfio.v || needs->rdma || resource;
 	char *addr = is_of_function ? packed_text(row->prepared->attributes,

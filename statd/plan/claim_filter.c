@@ -52,8 +52,7 @@ int filter_fits_row(const struct pool_list *pools, const struct alloc_row *row, 
 
 bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *row)
 {
-	return row->config && row->config->learnt && row->config->learnt->pool_filters.v &&
-	       !pool_of(pools, row);
+	return learnt_of(row->config)->pool_filters.v && !pool_of(pools, row);
 }
 
 struct row_filter filter_of_row(const struct alloc_row *row)

@@ -108,16 +108,13 @@ char *row_sibling_with_mac(const struct alloc_row *row, const char *cluster_id, 
 [[nodiscard]] static int check_mac_is_free(
 	const struct plan *plan, const struct tables *tables, const char *mac, struct err *err)
 {
-	FOR_EACH_ALLOC_ROW (row, tables) {
-		const struct learnt *learnt = row->config ? row->config->learnt : NULL;
-
+	FOR_EACH_ALLOC_ROW (row, tables)
 		if ((str_equal(config_mac(row->config), mac) ||
-			    (learnt && str_equal(learnt->client_mac, mac))) &&
+			    str_equal(learnt_of(row->config)->client_mac, mac)) &&
 			strcmp(row->claim_uid, plan->claim->metadata->uid) != 0)
 			return err_set(err, ERR_BUSY,
 				"parameters.interface.stableMAC: device %s still has the address %s, for claim %s",
 				row->device_name, mac, row->claim_uid);
-	}
 	return 0;
 }
 

@@ -604,7 +604,7 @@ static void ask(struct goal *g, const struct allocation *a, enum api_method meth
 		.id = id,
 		.address = row->leased,
 		.iaid = iaid_of(row),
-		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.client_mac = learnt_of(row->config)->client_mac,
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.seconds = method == API_ADDRESS_RENEW ? seconds_of(g->s, row)
@@ -659,7 +659,7 @@ void step_lease(struct goal *g, struct allocation *a)
 		.id = id,
 		.iaid = iaid_of(row),
 		.broadcast = needs_broadcast(row),
-		.client_mac = row->config->learnt ? row->config->learnt->client_mac : NULL,
+		.client_mac = learnt_of(row->config)->client_mac,
 		.host_name = host_name,
 		.has_plain_id = learnt_of(row->config)->has_plain_id,
 		.address = row->leased,

@@ -159,8 +159,7 @@ static void on_freed(struct goal *g, struct allocation *a, const struct err *err
 {
 	const struct device_free_result *r = result;
 	const bool has_begun = a->is_repeating;
-	const struct learnt *learnt =
-		allocation_row(g, a)->config ? allocation_row(g, a)->config->learnt : NULL;
+	const struct learnt *learnt = learnt_of(allocation_row(g, a)->config);
 	struct alloc_row row;
 	struct err wrapped;
 
@@ -171,7 +170,7 @@ static void on_freed(struct goal *g, struct allocation *a, const struct err *err
 		return;
 	/* a lease that was given back, or is no longer renewed, takes a new prepare */
 	a->can_stay = !g->is_unsure && !has_begun &&
-		      !(learnt && learnt->lease && !allocation_row(g, a)->leased);
+		      !(learnt->lease && !allocation_row(g, a)->leased);
 	allocation_take(g, a, &row);
 	(void)err_wrap(&wrapped, "device %s", row.device_name);
 	row_set_problem(&row, wrapped.message);
