@@ -361,8 +361,7 @@ static void on_answers(void *ctx, struct probe_result *result)
 
 static bool can_ask(const struct link_findings *found)
 {
-	return found->is_up.v && found->has_carrier.v && !found->is_bridged.v &&
-	       !found->is_stp_blocked.v && !found->lacks_arp.v;
+	return link_can_send(found) && !found->is_bridged.v && !found->lacks_arp.v;
 }
 
 /* The replaced hop of a silent one is asked, too: routers_blame(). The list borrows its texts. */
@@ -372,8 +371,7 @@ static void list_hops(const struct inspection *k, const struct alloc_row *row,
 	const bool is_suspect = k->is_suspect || problem_find(row, PROBLEM_ROUTER_SILENT);
 
 	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops) {
-		const struct next_hop *known =
-			row->routers ? next_hop_find(&row->routers->hops, hop->address) : NULL;
+		const struct next_hop *known = next_hop_find(routers_hops(row), hop->address);
 		struct next_hop asked = *hop;
 
 		asked.answers.set =

@@ -194,8 +194,7 @@ static struct link_check judge_answers(
 	bool has_answer = false;
 
 	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops) {
-		const struct next_hop *known =
-			row->routers ? next_hop_find(&row->routers->hops, hop->address) : NULL;
+		const struct next_hop *known = next_hop_find(routers_hops(row), hop->address);
 
 		if (!hop->answers.set && (str_equal(hop->address, found->router) ||
 						 (known && next_hop_must_answer(known))))
@@ -210,14 +209,10 @@ static struct link_check judge_answers(
 static const struct next_hop *find_lost_hop(
 	const struct alloc_row *row, const struct link_findings *found)
 {
-	for (size_t i = 0; row->routers && link_can_send(found) && i < row->routers->hops.n;
-		i++) {
-		const struct next_hop *hop = &row->routers->hops.v[i];
-
-		if (next_hop_must_answer(hop) &&
+	LIST_FOR_EACH (const struct next_hop, hop, routers_hops(row))
+		if (link_can_send(found) && next_hop_must_answer(hop) &&
 			next_hop_is_silent(&found->next_hops, hop->address))
 			return hop;
-	}
 	return NULL;
 }
 

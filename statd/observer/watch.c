@@ -97,11 +97,9 @@ static const struct strmap_entry *find_rival(
 	const struct observed_link *link, const struct probe_result *result)
 {
 	const struct alloc_row *row = observed_row(link);
-	const struct next_hops none = {};
 
 	LIST_FOR_EACH (const struct strmap_entry, answer, &result->rivals)
-		if (is_rival_host(
-			    link->s, row, row->routers ? &row->routers->hops : &none, answer))
+		if (is_rival_host(link->s, row, routers_hops(row), answer))
 			return answer;
 	return NULL;
 }
@@ -186,8 +184,7 @@ static unsigned shape_of(const struct link_findings *found)
 static bool has_news_of_hop(const struct alloc_row *row, const struct link_findings *found)
 {
 	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops) {
-		const struct next_hop *known =
-			row->routers ? next_hop_find(&row->routers->hops, hop->address) : NULL;
+		const struct next_hop *known = next_hop_find(routers_hops(row), hop->address);
 
 		if (known && hop->answers.set &&
 			(hop->answers.v ? !known->answers.v : next_hop_must_answer(known)))

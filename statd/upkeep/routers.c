@@ -4,7 +4,7 @@
 #include "common/record/check.h"
 #include "statd/plan/claim_follow.h"
 
-static const struct next_hops *hops_of(const struct alloc_row *row)
+const struct next_hops *routers_hops(const struct alloc_row *row)
 {
 	static const struct next_hops none;
 
@@ -80,11 +80,11 @@ void routers_remember(struct alloc_row *row, const struct link_findings *found)
 	if (!link_can_send(found))
 		return;
 	LIST_FOR_EACH (const struct next_hop, hop, &found->next_hops)
-		LIST_ADD(&now.hops, remembered(hop, hops_of(row), found));
-	LIST_FOR_EACH (const struct next_hop, old, hops_of(row))
+		LIST_ADD(&now.hops, remembered(hop, routers_hops(row), found));
+	LIST_FOR_EACH (const struct next_hop, old, routers_hops(row))
 		if (now.hops.n < MAX_NEXT_HOPS && !found->is_bridged.v &&
 			has_expired(row, old, &found->next_hops))
-			LIST_ADD(&now.hops, remembered(old, hops_of(row), found));
+			LIST_ADD(&now.hops, remembered(old, routers_hops(row), found));
 	if (row->routers) {
 		now.awaits_verdict = row->routers->awaits_verdict;
 		now.proxy_mac = take_ptr(row->routers->proxy_mac);
@@ -108,7 +108,7 @@ void routers_remember_proxy(struct alloc_row *row, const char *mac)
 
 bool routers_have_unknown(const struct alloc_row *row)
 {
-	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row))
+	LIST_FOR_EACH (const struct next_hop, hop, routers_hops(row))
 		if (!next_hop_must_answer(hop))
 			return true;
 	return false;
@@ -200,7 +200,7 @@ void routers_recall(struct alloc_row *row, const struct link_findings *found,
 	/* A change is undone only if the pod itself has lost a router, not for a new route to a host that is off. */
 	if (found->is_intercepted.v || routers_await_verdict(row))
 		return;
-	for (size_t i = 0; i < hops_of(row)->n; i++) {
+	for (size_t i = 0; i < routers_hops(row)->n; i++) {
 		struct next_hop *hop = &row->routers->hops.v[i];
 		const struct known_router like = entry_of(row, hop);
 		const struct known_router *entry, *former;
@@ -225,7 +225,7 @@ bool routers_make_known(const struct alloc_row *row, const struct link_findings 
 {
 	bool has_changed = false;
 
-	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row)) {
+	LIST_FOR_EACH (const struct next_hop, hop, routers_hops(row)) {
 		struct known_router entry = entry_of(row, hop), *former;
 		const struct known_router *old = known_routers_find(known, &entry);
 		const bool answers = answers_now(found, hop),
@@ -249,7 +249,7 @@ bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
 {
 	bool has_changed = false;
 
-	LIST_FOR_EACH (const struct next_hop, hop, hops_of(row)) {
+	LIST_FOR_EACH (const struct next_hop, hop, routers_hops(row)) {
 		struct known_router entry = entry_of(row, hop);
 
 		entry.is_mistake = (struct rec_bool){true, true};
@@ -265,7 +265,7 @@ bool routers_blame(const struct alloc_row *row, const struct next_hops *asked,
 bool routers_confirm_subnet(const struct alloc_row *row, const struct link_findings *found)
 {
 	const struct next_hop *hop =
-		found->router ? next_hop_find(hops_of(row), found->router) : NULL;
+		found->router ? next_hop_find(routers_hops(row), found->router) : NULL;
 
 	return hop && next_hop_must_answer(hop);
 }

@@ -22,6 +22,8 @@ void routers_remember(struct alloc_row *row, const struct link_findings *found);
 void routers_remember_proxy(struct alloc_row *row, const char *mac);
 /* Whether the row has a hop that has never answered, and has replaced none that had. */
 bool routers_have_unknown(const struct alloc_row *row);
+/* The next hops that the row remembers; never NULL. */
+const struct next_hops *routers_hops(const struct alloc_row *row);
 
 /* Gives the row's hops that have never answered it what the node knows of them. */
 void routers_recall(struct alloc_row *row, const struct link_findings *found,
