@@ -34,12 +34,6 @@ const char *claim_pod_claim_name(const struct claim *claim);
 void add_condition(json_t *to, int64_t generation, const char *type, bool is_true, const char *reason,
 	const char *message, int64_t since_ms);
 
-/* NULL and "" both mean: no share. */
-static inline bool same_share(const char *a, const char *b)
-{
-	return strcmp(a ? a : "", b ? b : "") == 0;
-}
-
 static inline bool is_row_of(const struct alloc_row *row, const struct claim_result *result)
 {
 	return strcmp(row->device_name, result->device) == 0 &&

@@ -33,8 +33,7 @@ static bool is_held_by_another(struct statd *s, const struct device_alloc *lefto
 {
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_DEVICE, leftover->device->name) {
 		if (strcmp(row->claim_uid, leftover->claim_uid) == 0 ||
-			!str_equal(row->share_id ? row->share_id : "",
-				leftover->share_id ? leftover->share_id : ""))
+			!same_share(row->share_id, leftover->share_id))
 			continue;
 		metrics_difference(&s->metrics, DIFFERENCE_OTHER_MARK);
 		LOG(WARN, FIELDS(F("claim", row->claim_uid), F("device", row->device_name)),

@@ -183,11 +183,6 @@ static void on_deadline(struct retry *retry)
 	diagnosis_free(d);
 }
 
-static const char *or_empty(const char *text)
-{
-	return text ? text : "";
-}
-
 void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, int *fds UNUSED)
 {
 	const struct diagnose_request *r = request;
@@ -198,7 +193,7 @@ void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, in
 	rec_copy(api_method_info(API_DIAGNOSE)->request, &d->request, r);
 	FOR_EACH_ROW (at, d->s, ALLOC_BY_CLAIM, r->claim_uid)
 		if (str_equal(alloc_row_of(at)->device_name, r->device) &&
-			str_equal(or_empty(alloc_row_of(at)->share_id), or_empty(r->share_id)))
+			same_share(alloc_row_of(at)->share_id, r->share_id))
 			str_replace(&d->key, at->key);
 	retry_in(&d->s->goals.retries, &d->deadline, DEADLINE_MS);
 	if (d->key && inspection_order(d->s, d->key,

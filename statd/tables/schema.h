@@ -6,6 +6,8 @@
  * keys and indexes are those of the Cilium Network Driver.
  */
 
+#include <string.h>
+
 #include "common/wire/manager_type.h"
 #include "statd/tables/table.h"
 
@@ -47,6 +49,12 @@ void tables_fini(struct tables *tables);
  * none of the three can contain a slash. */
 void schema_alloc_key(
 	const char *logical_pool, const char *device, const char *share_id, struct buf *out);
+
+/* NULL and "" both mean: no share. */
+static inline bool same_share(const char *a, const char *b)
+{
+	return strcmp(a ? a : "", b ? b : "") == 0;
+}
 
 /* The records of rows with their types, borrowed; NULL if the row does not exist. */
 const struct device_row *device_row_get(const struct tables *tables, const char *name);
