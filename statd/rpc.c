@@ -464,12 +464,6 @@ static void serve_history(
 	free(result.entries.v);
 }
 
-static void serve_traffic(
-	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
-{
-	traffic_query(ctx, call);
-}
-
 static const struct rpc_service query_services[] = {
 	{API_TABLE_LIST, query_list},
 	{API_TABLE_WATCH, query_watch},
@@ -478,7 +472,7 @@ static const struct rpc_service query_services[] = {
 	{API_CONFIG, query_config},
 	{API_HISTORY, serve_history},
 	{API_MONITORS, query_monitors},
-	{API_TRAFFIC, serve_traffic},
+	{API_TRAFFIC, traffic_query},
 	{API_DIAGNOSE, diagnosis_serve},
 };
 

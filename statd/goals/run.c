@@ -413,14 +413,6 @@ static void prepare_next(struct run *run)
 		&claim, run->at + 1 == run->claims.n);
 }
 
-/* Devices of claims whose records cannot be read. */
-static void collect_broken(const struct statd *s, struct strlist *ret)
-{
-	for (size_t i = 0; i < s->broken_devices.n; i++)
-		if (strlist_has(&s->broken, s->broken_devices.v[i].value))
-			strlist_add(ret, s->broken_devices.v[i].key);
-}
-
 /* A claim that has devices already keeps them: netclaim-run has connected again. */
 [[nodiscard]] static int allocate(struct run *run, const struct run_start *request, struct err *err)
 {
@@ -442,7 +434,10 @@ static void collect_broken(const struct statd *s, struct strlist *ret)
 		if (other != run)
 			strlist_add_all(&names, &other->names);
 	}
-	collect_broken(s, &taken);
+	/* the devices of claims whose records cannot be read */
+	LIST_FOR_EACH (const struct strmap_entry, device, &s->broken_devices)
+		if (strlist_has(&s->broken, device->value))
+			strlist_add(&taken, device->key);
 	for (size_t i = 0; r == 0 && i < request->claims.n; i++) {
 		cleanup_free char *name = xasprintf("%s-%zu", run->uid, i);
 		const struct allocate_owner owner = {

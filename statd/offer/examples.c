@@ -136,11 +136,6 @@ void examples_close(struct statd *s)
 
 /* --- the results -------------------------------------------------------------------------- */
 
-bool examples_are_due(const struct statd *s)
-{
-	return s->examples.is_due;
-}
-
 const char *examples_problem(const struct statd *s, const struct network *network)
 {
 	const struct network_example *result =

@@ -13,8 +13,6 @@
 void examples_update(struct statd *s);
 void examples_close(struct statd *s);
 
-/* Whether a result is about to come, so that the node's status should wait for it. */
-bool examples_are_due(const struct statd *s);
 /* Why no pod of the network can start although it has devices, or NULL. Borrowed until the next event. */
 const char *examples_problem(const struct statd *s, const struct network *network);
 /* Whether that is the failure of its example pod, and not a fault of its devices. */

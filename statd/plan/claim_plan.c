@@ -115,13 +115,6 @@ static size_t find_user(const struct making *m)
 	return 0;
 }
 
-[[nodiscard]] static int check_claim(const struct making *m, const char *uid, struct err *err)
-{
-	if (check_identity(m->claim, uid, err) < 0 || choose_pod(m, err) < 0)
-		return -1;
-	return check_pod_claim_name(m->claim, err);
-}
-
 /* --- devices that are already prepared ---------------------------------------------------- */
 
 static struct plan_item *item_of_row(const struct plan *plan, const struct alloc_row *row)
@@ -381,7 +374,7 @@ static const char *item_if_name(const struct tables *tables, const struct plan_i
 
 	for (size_t i = 0; i < plan->n_items; i++) {
 		const struct plan_item *other = &plan->items[i];
-		const struct device_config *of_other = other->reuse ? other->reuse->config : &other->config;
+		const struct device_config *of_other = item_config(other);
 
 		if (i == at || (i > at && !other->reuse) || !of_other)
 			continue;
@@ -553,13 +546,9 @@ static void plan_default_routes(const struct making *m)
 		bool is_needed = !item->reuse && !config_driver(&item->config) &&
 				 (!config_is_member(&item->config) || config_is_first_member(&item->config));
 
-		for (size_t k = 0; k < plan->n_items; k++) {
-			const struct plan_item *other = &plan->items[k];
-
-			is_needed &= k == i ||
-				     !routes_may_have_default(m->rules->address_pools,
-					     other->reuse ? other->reuse->config : &other->config);
-		}
+		for (size_t k = 0; k < plan->n_items; k++)
+			is_needed &= k == i || !routes_may_have_default(m->rules->address_pools,
+						       item_config(&plan->items[k]));
 		if (is_needed)
 			config_learnt(&item->config)->needs_default = (struct rec_bool){true, true};
 	}
@@ -612,7 +601,8 @@ int plan_make(const struct tables *tables, const struct plan_rules *rules,
 	int outcome;
 
 	*ret = (struct plan){.claim = claim};
-	if (check_claim(&m, uid, err) < 0)
+	if (check_identity(claim, uid, err) < 0 || choose_pod(&m, err) < 0 ||
+		check_pod_claim_name(claim, err) < 0)
 		return -1;
 	outcome = make(&m, err);
 	own_configs_fini(&m.configs);

@@ -37,7 +37,7 @@ struct flaw {
 	char *device, *note;
 	bool hides;
 	uint64_t
-		refused; /* slice_device_digest() of what the server refused; 0: our own check did */
+		refused; /* slice_part_digest() of what the server refused; 0: our own check did */
 };
 
 static void flaw_drop(struct flaws *flaws, struct flaw *flaw)
@@ -131,7 +131,7 @@ void flaws_refuse(struct flaws *flaws, const struct device_row *row, const char 
 	struct flaw *flaw = flaw_set(flaws, row->name,
 		xasprintf("device cannot be published: %.*s", NOTE_MAX / 2, why), true);
 
-	flaw->refused = slice_device_digest(device);
+	flaw->refused = slice_part_digest(device);
 }
 
 static void flaws_check(struct flaws *flaws, const struct device_row *row)
@@ -144,7 +144,7 @@ static void flaws_check(struct flaws *flaws, const struct device_row *row)
 	if (!flaw && slice_limits_pass(row->name, row->device->attributes, row->device->capacity, OWN_ATTRIBUTES))
 		return;
 	device = open_device(row, "", NULL, NULL);
-	if (flaw && flaw->refused && flaw->refused == slice_device_digest(device))
+	if (flaw && flaw->refused && flaw->refused == slice_part_digest(device))
 		return;
 	flaw_drop(flaws, flaw);
 	outcome = slice_limits_apply(device, &note);

@@ -90,10 +90,9 @@ static void on_timer(uv_timer_t *timer)
 
 	/* may change the devices table, and so wake us once more */
 	annotate_touched(p);
-	if (p->sink)
-		filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, false);
 	if (!p->sink)
 		return;
+	filtered_offers_update(&p->filtered, p->tables, &p->spec->pools, false);
 	if (p->sent == table_revision(p->tables->devices)) {
 		if (p->sink->ops->review_order && p->spec->pools.pools.n > 1)
 			p->sink->ops->review_order(p->sink);

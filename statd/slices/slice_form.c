@@ -62,21 +62,21 @@ static uint64_t digest_of_value(const json_t *node, bool quantities, unsigned de
 	return all ? combine(json_typeof(node), all) : 0;
 }
 
-static uint64_t digest_of(const json_t *node)
+uint64_t slice_part_digest(const json_t *node)
 {
 	return combine(0, digest_of_value(node, false, 0));
 }
 
 static uint64_t add(uint64_t digest, const json_t *node)
 {
-	return combine(digest, digest_of(node));
+	return combine(digest, slice_part_digest(node));
 }
 
 uint64_t slice_digest(const json_t *object)
 {
 	json_auto_t *spec = json_copy(json_object_get(object, "spec"));
 	const json_t *devices = json_at(object, "spec", "devices");
-	uint64_t digest = digest_of(json_at(object, "metadata", "ownerReferences"));
+	uint64_t digest = slice_part_digest(json_at(object, "metadata", "ownerReferences"));
 
 	(void)json_object_del(spec, "pool");
 	(void)json_object_del(spec, "devices");
@@ -84,11 +84,6 @@ uint64_t slice_digest(const json_t *object)
 	JSON_FOR_EACH (device, devices)
 		digest = add(digest, device);
 	return digest;
-}
-
-uint64_t slice_device_digest(const json_t *device)
-{
-	return digest_of(device);
 }
 
 uint64_t slice_name_digest(const char *name)

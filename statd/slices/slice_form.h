@@ -15,6 +15,6 @@
 /* Covers spec without the pool, and the owner. */
 uint64_t slice_digest(const json_t *object);
 /* Of an object in spec.devices. */
-uint64_t slice_device_digest(const json_t *device);
+uint64_t slice_part_digest(const json_t *node);
 /* Of a device's name, as records of slices keep it. */
 uint64_t slice_name_digest(const char *name);

@@ -7,22 +7,16 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 
-static void count_attempt(struct slice_sink_status *status, enum slice_sink_state state)
-{
-	if (state == SLICE_SINK_PUBLISHED) {
-		status->n_published++;
-		status->published_ms = wall_ms();
-	} else if (state == SLICE_SINK_FAILING) {
-		status->n_failed++;
-	}
-}
-
 void slice_sink_set(struct slice_sink *sink, enum slice_sink_state state, const char *reason)
 {
 	struct slice_sink_status *status = &sink->status;
 	const bool is_known = status->state == state && str_equal(status->reason, reason);
 
-	count_attempt(status, state);
+	status->n_failed += state == SLICE_SINK_FAILING;
+	if (state == SLICE_SINK_PUBLISHED) {
+		status->n_published++;
+		status->published_ms = wall_ms();
+	}
 	if (state == SLICE_SINK_PUBLISHED && sink->published)
 		sink->published(sink->refused_ctx);
 	if (is_known || (state == SLICE_SINK_PUBLISHING && status->state == SLICE_SINK_FAILING))

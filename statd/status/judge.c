@@ -127,7 +127,7 @@ void judge_config(void *ctx, struct verdict *ret)
 	append_lacks(&all, lacks.n > 0 || !s->ready ? &lacks : &of_networks);
 	if (ret->reason)
 		set_lacks(&all, ret);
-	ret->is_changing = s->n_configuring > 0 || examples_are_due(s);
+	ret->is_changing = s->n_configuring > 0 || s->examples.is_due;
 	ret->overlap = s->cluster.overlap.message;
 	empty_pools_describe(s, &empty);
 	ret->empty_pools = empty.n > 0 ? strlist_join(&empty, "; ") : NULL;

@@ -349,9 +349,10 @@ static struct traffic *traffic_get(struct statd *s)
 	return t;
 }
 
-void traffic_query(struct statd *s, struct rpc_call *call)
+void traffic_query(
+	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
-	struct traffic *t = traffic_get(s);
+	struct traffic *t = traffic_get(ctx);
 	struct err err;
 
 	if (t->n_queries == MAX_QUERIES) {

@@ -9,7 +9,7 @@
 struct statd;
 
 /* Answers the method `traffic`, now or later. */
-void traffic_query(struct statd *s, struct rpc_call *call);
+rpc_handler traffic_query;
 /* For the endpoint of the metrics: calls metrics_endpoint_answer(), now or later. ctx is statd. */
 void traffic_collect(void *ctx);
 /* What has been read, borrowed; only during that call. */

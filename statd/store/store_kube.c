@@ -73,15 +73,6 @@ static bool may_pass(const struct kube_error *error)
 	       (error->status == 404 && !is_missing(error));
 }
 
-static struct err error_of(const struct kube_error *error)
-{
-	struct err err = error->err;
-
-	if (err.kind == ERR_NOT_FOUND && !is_missing(error))
-		err.kind = ERR_UNAVAILABLE;
-	return err;
-}
-
 static void on_next_try(uv_timer_t *timer)
 {
 	op_try(timer->data);
@@ -90,8 +81,10 @@ static void on_next_try(uv_timer_t *timer)
 static void op_failed(struct op *op, const struct kube_error *error)
 {
 	uint64_t delay_ms = kube_backoff_ms(op->attempt++, error->retry_after_ms);
-	const struct err err = error_of(error);
+	struct err err = error->err;
 
+	if (err.kind == ERR_NOT_FOUND && !is_missing(error))
+		err.kind = ERR_UNAVAILABLE;
 	if (!may_pass(error) || now_ms() + delay_ms - op->started_ms > STORE_KUBE_TRYING_MS) {
 		op_end(op, &err, NULL);
 		return;
