@@ -21,13 +21,11 @@ const char *cluster_id(const struct cluster *c)
 /* Hosts may have copies of one configuration, with the same name in it. */
 void cluster_id_of_host(struct cluster *c, const char *node_name)
 {
-	FILE *file = fopen("/etc/machine-id", "re");
+	cleanup_file FILE *file = fopen("/etc/machine-id", "re");
 	char id[sizeof("0123456789abcdef0123456789abcdef")];
 
 	if (file && fgets(id, sizeof(id), file))
 		c->host_id = xasprintf("%s/%s", node_name, id);
-	if (file)
-		(void)fclose(file);
 }
 
 static void on_system_namespace(void *ctx, const struct kube_error *error, const json_t *object)

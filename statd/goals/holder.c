@@ -87,7 +87,7 @@ static void free_orphans(struct statd *s, const char *claim_uid, const struct cl
 /* Only the server's word that there is no such object counts, no other failure. */
 static void on_read(void *ctx, const struct err *err, const json_t *object)
 {
-	struct reading *reading = ctx;
+	cleanup_free struct reading *reading = ctx;
 	struct goal *g = reading->goal;
 	struct claim claim = {};
 	struct err invalid;
@@ -98,7 +98,6 @@ static void on_read(void *ctx, const struct err *err, const json_t *object)
 		free_orphans(g->s, reading->claim_uid, &claim);
 	rec_fini(&rec_claim, &claim);
 	free(reading->claim_uid);
-	free(reading);
 	goal_resume(g);
 }
 

@@ -9,6 +9,7 @@
 #include "statd/status/query.h"
 
 #include <string.h>
+#include <utlist.h>
 
 #include "common/record/json_member.h"
 #include "statd/cluster/cluster_id.h"
@@ -133,16 +134,12 @@ void query_watch(void *ctx, struct rpc_call *call, const void *request, int *fds
 
 void query_forget(struct statd *s, const struct rpc_conn *conn)
 {
-	for (struct query_watch **at = &s->query_watches; *at;) {
-		struct query_watch *w = *at;
+	struct query_watch *w;
 
-		if (w->conn != conn) {
-			at = &w->next;
-			continue;
-		}
-		*at = w->next;
-		free(w);
-	}
+	LL_SEARCH_SCALAR(s->query_watches, w, conn, conn);
+	if (w)
+		LL_DELETE(s->query_watches, w);
+	free(w);
 }
 
 void query_forget_all(struct statd *s)

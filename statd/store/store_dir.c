@@ -551,7 +551,8 @@ static bool list_file(void *ctx, const char *file)
 	struct answer *a = ctx;
 	const size_t n_pods = json_array_size(a->pods);
 	struct err err = ERR_INIT;
-	json_t *objects, *object;
+	json_auto_t *objects = NULL;
+	json_t *object;
 	size_t i, n_claims;
 
 	if (read_objects(a->store, file, &claim_mask, &objects, &err) < 0) {
@@ -571,7 +572,6 @@ static bool list_file(void *ctx, const char *file)
 	if (n_claims == 0 && json_array_size(a->pods) == n_pods)
 		strlist_printf(&a->problems, "%s/%s: is neither a ResourceClaim nor a Pod",
 			a->store->path, file);
-	json_decref(objects);
 	return false;
 }
 
