@@ -42,7 +42,7 @@ int config_add_addresses(struct device_config *config, const struct strlist *add
 const char *config_address_space(const struct address_pool_list *pools, const struct device_config *config)
 {
 	const char *name = config_interface(config)->address_pool;
-	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+	const struct address_pool *pool = address_pool_find(pools, name);
 
 	return pool ? pool->address_space : name ? learnt_of(config)->address_space : NULL;
 }
@@ -548,7 +548,7 @@ struct ip_set claim_pool_addresses(const struct address_pool_list *pools, const 
 
 	FOR_EACH_ALLOC_ROW (row, tables) {
 		const char *name = config_interface(row->config)->address_pool;
-		const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+		const struct address_pool *pool = address_pool_find(pools, name);
 		const size_t first = all.n;
 
 		if (name && !row->leased && !(pool && pool->node_local.v))

@@ -8,20 +8,13 @@
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
-static const struct address_pool *pool_named_in(
-	const struct address_pool_list *pools, const struct device_config *config)
-{
-	const char *name = config_interface(config)->address_pool;
-
-	return name ? address_pool_find(pools, name) : NULL;
-}
-
 struct address_source address_source_of(const struct address_pool_list *pools,
 	const struct pool *network, const struct device_config *config)
 {
-	return (struct address_source){.pool = pool_named_in(pools, config),
+	return (struct address_source){.pool = address_pool_named_in(pools, config),
 		.network = network,
-		.of_network = network ? pool_named_in(pools, network->parameters) : NULL};
+		.of_network =
+			network ? address_pool_named_in(pools, network->parameters) : NULL};
 }
 
 /* Whether the address takes its gateway from the subnets of the address pool. */
@@ -637,7 +630,7 @@ bool routes_may_have_default(
 	const struct address_pool_list *pools, const struct device_config *config)
 {
 	const struct interface_options *options = config_interface(config);
-	const struct address_pool *pool = pools ? pool_named_in(pools, config) : NULL;
+	const struct address_pool *pool = address_pool_named_in(pools, config);
 
 	if (options->default_route.set)
 		return options->default_route.v != DEFAULT_ROUTE_NONE;

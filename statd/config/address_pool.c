@@ -225,5 +225,11 @@ int address_pool_check_part(const struct address_pool *pool, struct err *err)
 
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name)
 {
-	return LIST_FIND(&pools->pools, name, name);
+	return pools && name ? LIST_FIND(&pools->pools, name, name) : NULL;
+}
+
+const struct address_pool *address_pool_named_in(
+	const struct address_pool_list *pools, const struct device_config *config)
+{
+	return address_pool_find(pools, config_interface(config)->address_pool);
 }

@@ -12,8 +12,10 @@ extern const struct rec_desc rec_address_pool;
 struct address_pool_list {
 	struct REC_LIST(struct address_pool) pools;
 };
-/* NULL: there is none of this name. */
+/* NULL: there is none of this name, or an argument is NULL. */
 const struct address_pool *address_pool_find(const struct address_pool_list *pools, const char *name);
+const struct address_pool *address_pool_named_in(
+	const struct address_pool_list *pools, const struct device_config *config);
 struct title address_pool_title(const struct address_pool *pool);
 
 /* Fails with the reason if no claim may use this valid pool. */

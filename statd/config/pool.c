@@ -554,7 +554,7 @@ const struct pool *pool_resolve(const struct pool_list *pools,
 
 const struct pool *pool_find(const struct pool_list *pools, const char *name)
 {
-	return LIST_FIND(&pools->pools, name, name);
+	return pools && name ? LIST_FIND(&pools->pools, name, name) : NULL;
 }
 
 const char *pool_published_name(const struct pool *pool)

@@ -178,7 +178,7 @@ const struct pool *pool_find_published(const struct pool_list *pools, const char
 /* Refuses the pool at this index if its vfPool is the name of a pool, or if an earlier pool of that vfPool has other devices. */
 [[nodiscard]] int pool_check_vf_pool(const struct pool_list *pools, size_t at, struct err *err);
 
-/* The pool of this name, or NULL. */
+/* The pool of this name, or NULL. Both arguments may be NULL. */
 const struct pool *pool_find(const struct pool_list *pools, const char *name);
 
 struct title pool_title(const struct pool *pool);

@@ -13,8 +13,7 @@
 	const struct address_pool_list *pools = &e->spec->address_pools;
 	struct device_config *config = &plan->items[0].config;
 	const struct interface_options *options = config_interface(config);
-	const struct address_pool *pool =
-		options->address_pool ? address_pool_find(pools, options->address_pool) : NULL;
+	const struct address_pool *pool = address_pool_find(pools, options->address_pool);
 	cleanup_strlist struct strlist given = {};
 	struct address_use use = {.owner = plan_address_owner(plan, plan->items, false),
 		.given = &given,

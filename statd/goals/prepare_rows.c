@@ -22,9 +22,7 @@
 		.has_hidden_fields = s->cluster.object.hidden != NULL,
 		.has_operator = s->cluster.object.is_operators,
 		.shortages = s->cluster.object.shortages,
-		.network = item->logical_pool
-				   ? pool_find(&s->config.spec.pools, item->logical_pool)
-				   : NULL,
+		.network = pool_find(&s->config.spec.pools, item->logical_pool),
 	};
 	const struct device_row *row = device_row_get(&s->tables, item->result->device);
 	const char *holder = strmap_get(&s->broken_devices, item->result->device);

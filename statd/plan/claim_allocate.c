@@ -203,7 +203,7 @@ static char *pool_of_class(const char *class, const char *driver_name)
 /* The pool of this name if it has a vfPool; else NULL. */
 static const struct pool *find_in_vf_pool(const struct allocate_rules *rules, const char *name)
 {
-	const struct pool *pool = rules->pools ? pool_find(rules->pools, name) : NULL;
+	const struct pool *pool = pool_find(rules->pools, name);
 
 	return pool && pool->vf_pool ? pool : NULL;
 }
@@ -330,7 +330,8 @@ static struct ranked_device *list_candidates(const struct choice *c, const struc
 	cleanup_free char *pool = pool_of_class(r->exactly->class, c->rules->driver_name);
 	const struct pool *sharing = find_in_vf_pool(c->rules, pool);
 	const size_t first = c->devices.n;
-	const bool is_bond = n > 1 && wants_other_ports(wanted, r, c->rules->pools ? pool_find(c->rules->pools, pool) : NULL);
+	const bool is_bond =
+		n > 1 && wants_other_ports(wanted, r, pool_find(c->rules->pools, pool));
 	const char *published = sharing ? sharing->vf_pool : pool;
 	const struct device_row *faulty = NULL;
 	const char *noun;

@@ -163,9 +163,7 @@ int annotation_assign(struct plan *plan, const struct own_configs *configs, cons
 static const struct address_pool *address_pool_of(
 	const struct pool *pool, const struct address_pool_list *address_pools)
 {
-	const char *name = pool ? config_interface(pool->parameters)->address_pool : NULL;
-
-	return name && address_pools ? address_pool_find(address_pools, name) : NULL;
+	return pool ? address_pool_named_in(address_pools, pool->parameters) : NULL;
 }
 
 static bool is_link_local(const struct ip_prefix *address)

@@ -39,20 +39,16 @@ int filter_fits(const struct pool *pool, const struct manager_type *manager,
 		pool_title(pool).s, pool_filter_field(pool), why);
 }
 
-static const struct pool *pool_of(const struct pool_list *pools, const struct alloc_row *row)
-{
-	return row->logical_pool ? pool_find(pools, row->logical_pool) : NULL;
-}
-
 int filter_fits_row(const struct pool_list *pools, const struct alloc_row *row, struct err *err)
 {
-	return filter_fits(pool_of(pools, row), manager_type_parse(row->manager), row->prepared,
-		row->config, row->multus != NULL, err);
+	return filter_fits(pool_find(pools, row->logical_pool),
+		manager_type_parse(row->manager), row->prepared, row->config,
+		row->multus != NULL, err);
 }
 
 bool filter_is_unknown(const struct pool_list *pools, const struct alloc_row *row)
 {
-	return learnt_of(row->config)->pool_filters.v && !pool_of(pools, row);
+	return learnt_of(row->config)->pool_filters.v && !pool_find(pools, row->logical_pool);
 }
 
 struct row_filter filter_of_row(const struct alloc_row *row)
@@ -62,7 +58,7 @@ struct row_filter filter_of_row(const struct alloc_row *row)
 
 static int64_t guards_of(const struct pool_list *pools, const struct alloc_row *row)
 {
-	const struct pool *pool = pool_of(pools, row);
+	const struct pool *pool = pool_find(pools, row->logical_pool);
 
 	if (filter_is_unknown(pools, row) && filter_of_row(row).anti_spoofing.set)
 		return learnt_of(row->config)->guards_only_mac.v ? GUARDS_MAC : GUARDS_ALL;
@@ -73,7 +69,7 @@ static int64_t guards_of(const struct pool_list *pools, const struct alloc_row *
 struct row_filter filter_wanted(
 	const struct pool_list *pools, const struct tables *tables, const struct alloc_row *row)
 {
-	const struct pool *pool = pool_of(pools, row);
+	const struct pool *pool = pool_find(pools, row->logical_pool);
 	int64_t guards = guards_of(pools, row);
 	struct row_filter wanted = {};
 

@@ -20,7 +20,7 @@
 
 const struct pool *pool_of_row(const struct node_config_spec *spec, const struct alloc_row *row)
 {
-	return row->logical_pool ? pool_find(&spec->pools, row->logical_pool) : NULL;
+	return pool_find(&spec->pools, row->logical_pool);
 }
 
 struct address_source source_of_row(

@@ -123,12 +123,9 @@ char *row_sibling_with_mac(const struct alloc_row *row, const char *cluster_id, 
 static bool mac_may_change(const struct plan_rules *rules, const struct plan_item *item)
 {
 	const struct interface_options *options = config_interface(&item->config);
-	const struct pool *pool =
-		rules->pools ? pool_find(rules->pools, item->logical_pool) : NULL;
+	const struct pool *pool = pool_find(rules->pools, item->logical_pool);
 	const struct address_pool *source =
-		rules->address_pools && options->address_pool
-			? address_pool_find(rules->address_pools, options->address_pool)
-			: NULL;
+		address_pool_find(rules->address_pools, options->address_pool);
 
 	if (!pool || !config_interface(pool->parameters)->stable_mac.v ||
 		(item->own_parameters && strstr(item->own_parameters, OWN_STABLE_MAC)))

@@ -13,8 +13,8 @@ bool pool_knows_clients(const struct address_pool *pool)
 static const struct address_pool *dhcp_pool_of(
 	const struct plan_item *item, const struct address_pool_list *pools)
 {
-	const char *name = item->reuse ? NULL : config_interface(&item->config)->address_pool;
-	const struct address_pool *pool = name ? address_pool_find(pools, name) : NULL;
+	const struct address_pool *pool =
+		item->reuse ? NULL : address_pool_named_in(pools, &item->config);
 
 	return pool && pool->dhcp ? pool : NULL;
 }

@@ -347,7 +347,7 @@ int plan_check_limits(const struct pool *pool, const char *namespace,
 int limits_check_row(
 	const struct pool_list *pools, const struct alloc_row *row, struct err *err)
 {
-	const struct pool *pool = pool_find(pools, row->logical_pool ? row->logical_pool : "");
+	const struct pool *pool = pool_find(pools, row->logical_pool);
 	struct interface_options interface = *config_interface(row->config);
 	struct device_config config = row->config ? *row->config : (struct device_config){};
 	cleanup_strlist struct strlist own = {};
@@ -404,7 +404,7 @@ void limits_bind_example(const struct limit *limit, const struct examples *examp
 /* A claim with SLAAC was prepared before the limit. */
 bool limits_refuse_routers(const struct pool_list *pools, const struct alloc_row *row)
 {
-	const struct pool *pool = pool_find(pools, row->logical_pool ? row->logical_pool : "");
+	const struct pool *pool = pool_find(pools, row->logical_pool);
 	const struct limit *limit = pool && row->claim_namespace
 					    ? limits_find(&pool->limits, row->claim_namespace)
 					    : NULL;

@@ -60,18 +60,13 @@ static bool row_has_mac(const struct alloc_row *row, const char *mac)
 	return own && strcasecmp(own, mac) == 0;
 }
 
-static const struct pool *pool_named(const struct plan_rules *rules, const char *name)
-{
-	return rules->pools && name ? pool_find(rules->pools, name) : NULL;
-}
-
 int plan_check_mac(const struct plan *plan, const struct plan_rules *rules,
 	const struct tables *tables, const struct plan_item *item, const struct device *device,
 	struct err *err)
 {
 	static const struct device_config no_config;
 	const struct station own = {
-		device, &item->config, pool_named(rules, item->logical_pool)};
+		device, &item->config, pool_find(rules->pools, item->logical_pool)};
 	const char *mac = config_mac(&item->config);
 
 	if (!mac)
@@ -83,7 +78,7 @@ int plan_check_mac(const struct plan *plan, const struct plan_rules *rules,
 		if (str_equal(row->claim_uid, plan->claim->metadata->uid) ||
 			str_equal(row->pod_uid, plan->pod_uid) || !row_has_mac(row, mac))
 			continue;
-		other.pool = pool_named(rules, row->logical_pool);
+		other.pool = pool_find(rules->pools, row->logical_pool);
 		if (!is_same_segment(tables, &own, &other))
 			continue;
 		return err_set(err, row_is_unfinished(row) ? ERR_BUSY : ERR_CONFLICT,

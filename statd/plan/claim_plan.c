@@ -401,7 +401,8 @@ static const char *item_if_name(const struct tables *tables, const struct plan_i
 static const struct pool *find_pool(const struct making *m, const struct plan_item *item, const struct device *device)
 {
 	const struct alloc_row *other = alloc_row_of(table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, device->name));
-	const struct pool *pool = other && other->logical_pool ? pool_find(m->rules->pools, other->logical_pool) : NULL;
+	const struct pool *pool =
+		other ? pool_find(m->rules->pools, other->logical_pool) : NULL;
 
 	return pool ? pool : pool_resolve(m->rules->pools, item->manager, device, NULL);
 }
@@ -410,7 +411,7 @@ static const struct pool *find_pool(const struct making *m, const struct plan_it
 [[nodiscard]] static int choose_in_vf_pool(const struct making *m, const struct plan_item *item, const struct pool **pool, struct err *err)
 {
 	const char *name = own_configs_pool(&m->configs, item->result->request);
-	const struct pool *named = name ? pool_find(m->rules->pools, name) : NULL;
+	const struct pool *named = pool_find(m->rules->pools, name);
 
 	if (m->rules->is_example || table_index_first(m->tables->allocations, ALLOC_BY_DEVICE, item->result->device))
 		return 0;

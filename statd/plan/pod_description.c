@@ -62,8 +62,7 @@ static void describe_bridged(const struct describing *k)
 static void describe_filter(const struct describing *k)
 {
 	const struct alloc_row *row = k->row;
-	const struct pool *pool =
-		row->logical_pool ? pool_find(k->pools, row->logical_pool) : NULL;
+	const struct pool *pool = pool_find(k->pools, row->logical_pool);
 	struct pod_table *table = &k->to[POD_TABLE_FILTER];
 	char member[BOND_NAME_SIZE];
 	struct netns_filter *r;

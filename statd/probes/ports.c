@@ -43,11 +43,9 @@ static bool has_dhcp_device(const struct probe_port *port)
 	const struct node_config_spec *spec = &port->s->config.spec;
 
 	FOR_EACH_DEVICE_ROW (row, &port->s->tables) {
-		const struct pool *pool = row->pool ? pool_find(&spec->pools, row->pool) : NULL;
-		const char *source =
-			pool ? config_interface(pool->parameters)->address_pool : NULL;
-		const struct address_pool *addresses =
-			source ? address_pool_find(&spec->address_pools, source) : NULL;
+		const struct pool *pool = pool_find(&spec->pools, row->pool);
+		const struct address_pool *addresses = address_pool_named_in(
+			&spec->address_pools, pool ? pool->parameters : NULL);
 		cleanup_free char *name =
 			addresses && addresses->dhcp ? port_name_of(row->device) : NULL;
 

@@ -66,8 +66,7 @@ void failing_devices_find(const struct statd *s, struct failing_devices *ret)
 
 		if (!problem)
 			continue;
-		pool = row->logical_pool ? pool_find(&s->config.spec.pools, row->logical_pool)
-					 : NULL;
+		pool = pool_find(&s->config.spec.pools, row->logical_pool);
 		ret->v = array_grown(ret->v, ret->n, &max, sizeof(*ret->v));
 		ret->v[ret->n++] = (struct failing_device){
 			.row = row,

@@ -100,9 +100,8 @@ static uint32_t devices_id(const struct node_config *config)
 static json_t *settings_id(const struct node_config_spec *spec, const struct network *network)
 {
 	const struct pool *pool = pool_find(&spec->pools, network->name);
-	const char *source = config_interface(pool->parameters)->address_pool;
 	const struct address_pool *addresses =
-		source ? address_pool_find(&spec->address_pools, source) : NULL;
+		address_pool_named_in(&spec->address_pools, pool->parameters);
 	json_auto_t *settings = json_pack(
 		"[oo]", rec_encode(&rec_pool, pool), pool_subnets_and_gateways(addresses));
 

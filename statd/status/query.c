@@ -572,11 +572,12 @@ static void add_free_devices(const struct tables *tables, struct pool_status *to
 static void add_network(const struct statd *s, struct pool_status *to)
 {
 	const struct network *network = LIST_FIND(&s->config.spec.networks, name, to->name);
-	const char *source = network ? config_interface(pool_find(&s->config.spec.pools, to->name)->parameters)->address_pool : NULL;
-	const struct address_pool *addresses = source ? address_pool_find(&s->config.spec.address_pools, source) : NULL;
+	const struct address_pool *addresses;
 
 	if (!network)
 		return;
+	addresses = address_pool_named_in(&s->config.spec.address_pools,
+		pool_find(&s->config.spec.pools, to->name)->parameters);
 	to->settings = packed_take(network_settings(network));
 	to->why_unavailable = s->ready ? why_network_is_unavailable(s, network) : NULL;
 	if (address_pool_has_ranges(addresses))

@@ -59,8 +59,7 @@ bool carrier_follow(struct statd *s, struct alloc_row *row)
 
 bool row_is_watched(const struct statd *s, const struct alloc_row *row)
 {
-	const struct pool *pool =
-		row->logical_pool ? pool_find(&s->config.spec.pools, row->logical_pool) : NULL;
+	const struct pool *pool = pool_find(&s->config.spec.pools, row->logical_pool);
 
 	return s->options->watch_interval_ms > 0 &&
 	       !(pool && pool->watch.set && !pool->watch.v);

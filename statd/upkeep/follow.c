@@ -200,7 +200,7 @@ void link_describe(struct goal *g, struct allocation *a)
 	struct alloc_row row;
 
 	allocation_take(g, a, &row);
-	pool = pool_find(&g->s->config.spec.pools, row.logical_pool ? row.logical_pool : "");
+	pool = pool_find(&g->s->config.spec.pools, row.logical_pool);
 	if (pool && row.config && pool_learn_filter(pool, row.config))
 		allocation_changes_status(a, STATUS_DELAY_MS);
 	if (can_follow(&row))
