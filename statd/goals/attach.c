@@ -36,9 +36,9 @@
 
 struct attach {
 	struct goal goal;
-	struct attach_pod pod; /* own copies */
-	char *pod_namespace;   /* NULL: unknown */
-	size_t n_there;        /* devices that were attached already */
+	struct pod_attach pod; /* a copy */
+	int netns_fd;
+	size_t n_there; /* devices that were attached already */
 };
 
 static struct attach *attach_of(struct goal *g)
@@ -48,8 +48,8 @@ static struct attach *attach_of(struct goal *g)
 
 static void send_event(const struct attach *at, enum event_reason reason, const char *note)
 {
-	event_pod(&at->goal.s->events, at->pod_namespace, at->pod.name, at->pod.uid, reason,
-		note);
+	event_pod(&at->goal.s->events, at->pod.pod_namespace, at->pod.pod_name, at->pod.pod_uid,
+		reason, note);
 }
 
 /* --- CHOOSE ------------------------------------------------------------------------------- */
@@ -82,7 +82,7 @@ static void read_services(struct goal *g)
 {
 	bool is_needed = false;
 
-	FOR_EACH_ALLOC_ROW_WITH (row, &g->s->tables, ALLOC_BY_POD, attach_of(g)->pod.uid)
+	FOR_EACH_ALLOC_ROW_WITH (row, &g->s->tables, ALLOC_BY_POD, attach_of(g)->pod.pod_uid)
 		is_needed |= row_needs_services(g->s, row) &&
 			     !str_equal(row->sandbox_id, g->sandbox->id);
 	if (is_needed && service_subnets_are_awaited(&g->s->service_subnets)) {
@@ -105,9 +105,9 @@ static void choose(struct goal *g)
 		return;
 	}
 	g->sandbox->has_ended = false;
-	if (attach_rows_choose(g, &at->pod, &at->n_there, &err) < 0)
+	if (attach_rows_choose(g, &at->pod, at->netns_fd, &at->n_there, &err) < 0)
 		goal_fail(g, &err);
-	close_fd(&at->pod.netns_fd);
+	close_fd(&at->netns_fd);
 }
 
 /* --- COMMIT, UNDO ------------------------------------------------------------------------- */
@@ -163,19 +163,16 @@ static void undo(struct goal *g)
 static void refuse(struct attach *at, const struct err *err)
 {
 	struct goal *g = &at->goal;
-	const struct history_entry who = {.namespace = at->pod_namespace,
-		.pod_name = at->pod.name,
-		.pod_uid = at->pod.uid};
 
 	if (g->err.kind != ERR_NONE)
-		LOG(WARN, FIELDS(F("pod", at->pod.uid), F("err", g->err.message)),
+		LOG(WARN, FIELDS(F("pod", at->pod.pod_uid), F("err", g->err.message)),
 			"a device that was attached before the failure stays in the sandbox");
 	LOG(ERROR,
-		FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id),
+		FIELDS(F("pod", at->pod.pod_uid), F("sandbox", at->pod.sandbox_id),
 			F("err", err->message)),
 		"devices not attached");
 	send_event(at, EVENT_ATTACH_FAILED, err->message);
-	history_error(&g->s->history, &who, err->message);
+	history_pod_error(&g->s->history, &at->pod, err->message);
 	if (g->call)
 		rpc_reply_err(g->call, err);
 }
@@ -184,7 +181,7 @@ static void refuse(struct attach *at, const struct err *err)
  * with such a claim. */
 static void list_claims(const struct attach *at, struct strlist *ret)
 {
-	FOR_EACH_ALLOC_ROW_WITH (row, &at->goal.s->tables, ALLOC_BY_POD, at->pod.uid) {
+	FOR_EACH_ALLOC_ROW_WITH (row, &at->goal.s->tables, ALLOC_BY_POD, at->pod.pod_uid) {
 		cleanup_free char *claim =
 			claim_files_dir(row->claim_namespace, row->claim_name, row->claim_uid);
 
@@ -210,7 +207,7 @@ static void answer(struct attach *at, bool was_late)
 	(void)snprintf(count, sizeof(count), "%zu", g->allocations.n);
 	if (g->allocations.n)
 		LOG(INFO,
-			FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id),
+			FIELDS(F("pod", at->pod.pod_uid), F("sandbox", at->pod.sandbox_id),
 				F("devices", count)),
 			"devices attached");
 	if (has_moved && was_late)
@@ -229,19 +226,13 @@ static void end(struct goal *g)
 	LL_DELETE2(g->sandbox->attaches, g, next_of_sandbox);
 	g->sandbox = NULL;
 	sandbox_drop_unused(g->s, at->pod.sandbox_id);
-	close_fd(&at->pod.netns_fd);
+	close_fd(&at->netns_fd);
 	if (err)
 		refuse(at, err);
 	else
 		answer(at, was_late);
 	goal_fini(g);
-	strlist_fini(&at->pod.claims);
-	strlist_fini(&at->pod.ips);
-	free(at->pod.uid);
-	free(at->pod.name);
-	free(at->pod.netns_path);
-	free(at->pod.sandbox_id);
-	free(at->pod_namespace);
+	rec_fini(api_method_info(API_POD_ATTACH)->request, &at->pod);
 	free(at);
 }
 
@@ -252,7 +243,7 @@ static void on_alarm(struct retry *alarm)
 
 	note = xasprintf(
 		"its containers start when its devices are attached; waiting for %s", what);
-	LOG(INFO, FIELDS(F("pod", at->pod.uid), F("sandbox", at->pod.sandbox_id)),
+	LOG(INFO, FIELDS(F("pod", at->pod.pod_uid), F("sandbox", at->pod.sandbox_id)),
 		"the attach takes long; waiting for %s", what);
 	if (!at->goal.sandbox->is_late)
 		send_event(at, EVENT_ATTACH_WAITS, note);
@@ -292,18 +283,9 @@ void attach_start(
 	g = &at->goal;
 	goal_init(g, &type, s, call,
 		DUE(STEP_READ) | DUE(STEP_CHOOSE) | DUE(STEP_COMMIT) | DUE(STEP_UNDO));
-	at->pod = (struct attach_pod){
-		.uid = xstrdup(pod->pod_uid),
-		.name = xstrdup_opt(pod->pod_name),
-		.sandbox_id = xstrdup(pod->sandbox_id),
-		.netns_fd = take_fd(netns_fd),
-		.netns_path = xstrdup_opt(pod->netns_path),
-		.is_sealed = pod->sealed.v,
-	};
-	strlist_add_all(&at->pod.claims, &pod->claims);
-	strlist_add_all(&at->pod.ips, &pod->ips);
+	rec_copy(api_method_info(API_POD_ATTACH)->request, &at->pod, pod);
+	at->netns_fd = take_fd(netns_fd);
 	g->pod_ips = &at->pod.ips;
-	at->pod_namespace = xstrdup_opt(pod->pod_namespace);
 	g->sandbox = sandbox_get(&s->sandboxes, pod->sandbox_id);
 	s->goals.n_attaches++;
 	LL_PREPEND2(g->sandbox->attaches, g, next_of_sandbox);

@@ -53,13 +53,13 @@ static const struct alloc_row *row_at(
 }
 
 void attach_rows_claims(
-	const struct statd *s, const struct attach_pod *pod, struct strlist *ret)
+	const struct statd *s, const struct pod_attach *pod, struct strlist *ret)
 {
 	cleanup_strlist struct strlist keys = {};
 
-	find_own(s, pod->uid, &keys);
+	find_own(s, pod->pod_uid, &keys);
 	for (size_t i = 0; i < pod->claims.n; i++)
-		(void)find_in_other_pods(s, pod->uid, pod->claims.v[i], &keys);
+		(void)find_in_other_pods(s, pod->pod_uid, pod->claims.v[i], &keys);
 	for (size_t i = 0; i < keys.n; i++)
 		strlist_add(ret, row_at(s, &keys, i)->claim_uid);
 }
@@ -67,14 +67,14 @@ void attach_rows_claims(
 /* --- claims of other pods ----------------------------------------------------------------- */
 
 [[nodiscard]] static int check_can_have(
-	const struct attach_pod *pod, const struct alloc_row *row, struct err *err)
+	const struct pod_attach *pod, const struct alloc_row *row, struct err *err)
 {
 	cleanup_free char *name = NULL;
 
 	if (row_is_unfinished(row))
 		return err_set(err, ERR_UNAVAILABLE, "claim %s/%s is being prepared",
 			row->claim_namespace, row->claim_name);
-	if (row_may_be_of(row, pod->uid) || (row->has_left.v && !row_is_in_a_sandbox(row)))
+	if (row_may_be_of(row, pod->pod_uid) || (row->has_left.v && !row_is_in_a_sandbox(row)))
 		return 0;
 	if (row->pod_name && *row->pod_name)
 		name = xasprintf(" (%s)", row->pod_name);
@@ -89,7 +89,7 @@ void attach_rows_claims(
 }
 
 [[nodiscard]] static int transfer(
-	struct goal *g, const struct attach_pod *pod, const char *key, struct err *err)
+	struct goal *g, const struct pod_attach *pod, const char *key, struct err *err)
 {
 	struct allocation *a = goal_add(g, key, AIM_NONE);
 	cleanup_free char *before = xstrdup(allocation_row(g, a)->pod_uid);
@@ -97,26 +97,26 @@ void attach_rows_claims(
 
 	if (!*before) /* it gets its pod when it is attached */
 		return 0;
-	if (records_pod_add(&g->s->records, pod->uid, err) < 0)
+	if (records_pod_add(&g->s->records, pod->pod_uid, err) < 0)
 		return -1;
-	LOG(INFO, FIELDS(F("claim", a->claim->uid), F("pod", pod->uid)),
+	LOG(INFO, FIELDS(F("claim", a->claim->uid), F("pod", pod->pod_uid)),
 		"transferring the claim's device to this pod, because pod %s has ended",
 		before);
 	allocation_take(g, a, &row);
-	row_set_pod(&row, pod->uid, pod->name);
+	row_set_pod(&row, pod->pod_uid, pod->pod_name);
 	(void)allocation_put(g, a, &row);
 	record_check_pod(g->s, before);
 	return 0;
 }
 
 [[nodiscard]] static int take_claims(
-	struct goal *g, const struct attach_pod *pod, struct err *err)
+	struct goal *g, const struct pod_attach *pod, struct err *err)
 {
 	cleanup_strlist struct strlist keys = {};
 	int rc = 0;
 
 	for (size_t i = 0; rc == 0 && i < pod->claims.n; i++)
-		if (!find_in_other_pods(g->s, pod->uid, pod->claims.v[i], &keys))
+		if (!find_in_other_pods(g->s, pod->pod_uid, pod->claims.v[i], &keys))
 			rc = err_set(err, ERR_CONFLICT,
 				"a container of the pod has claim %s, of which nothing is prepared on this node; delete the pod, so that the claim is prepared again",
 				pod->claims.v[i]);
@@ -250,14 +250,14 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 /* Refuses the namespace of another pod's sandbox, which a faulty runtime may report: the device
  * would be moved into that pod. */
 [[nodiscard]] static int check_is_own(
-	const struct statd *s, const struct attach_pod *pod, struct err *err)
+	const struct statd *s, const struct pod_attach *pod, int netns_fd, struct err *err)
 {
-	const char *other = sandbox_of_netns(&s->sandboxes, pod->sandbox_id, pod->netns_fd);
+	const char *other = sandbox_of_netns(&s->sandboxes, pod->sandbox_id, netns_fd);
 
 	if (!other)
 		return 0;
 	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_SANDBOX, other)
-		if (*row->pod_uid && strcmp(row->pod_uid, pod->uid) != 0)
+		if (*row->pod_uid && strcmp(row->pod_uid, pod->pod_uid) != 0)
 			return err_set(err, ERR_CONFLICT,
 				"the sandbox has the network namespace of pod %s, which contains its device %s",
 				row->pod_uid, row->device_name);
@@ -266,10 +266,10 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 
 /* A sealed sandbox would not see a link that is moved into its namespace. The device's row shows that. */
 [[nodiscard]] static int check_is_open(
-	struct goal *g, const struct attach_pod *pod, struct err *err)
+	struct goal *g, const struct pod_attach *pod, struct err *err)
 {
 	FOR_EACH_ALLOCATION (a, g) {
-		if (!pod->is_sealed || (a->was_there && a->before == STATE_ATTACHED))
+		if (!pod->sealed.v || (a->was_there && a->before == STATE_ATTACHED))
 			continue;
 		(void)err_set(err, ERR_INVALID,
 			"the pod's runtime class (gVisor or Kata) takes interfaces only while its sandbox starts, and this runtime asks netclaim afterwards; run the pod with another runtime class");
@@ -281,13 +281,13 @@ struct allocation *attach_rows_add(struct goal *g, const char *key)
 	return 0;
 }
 
-int attach_rows_choose(
-	struct goal *g, const struct attach_pod *pod, size_t *ret_there, struct err *err)
+int attach_rows_choose(struct goal *g, const struct pod_attach *pod, int netns_fd,
+	size_t *ret_there, struct err *err)
 {
 	cleanup_strlist struct strlist keys = {};
 	int rc = take_claims(g, pod, err);
 
-	find_own(g->s, pod->uid, &keys);
+	find_own(g->s, pod->pod_uid, &keys);
 	for (size_t i = 0; rc == 0 && i < keys.n; i++)
 		rc = add_row(g, keys.v[i], ret_there, err);
 	strlist_fini(&g->sandbox->in_place);
@@ -296,8 +296,8 @@ int attach_rows_choose(
 		goal_drop_allocations(g);
 		return rc;
 	}
-	if (check_is_open(g, pod, err) == 0 && check_is_own(g->s, pod, err) == 0 &&
-		sandbox_put(&g->s->sandboxes, pod->sandbox_id, pod->netns_fd, err) == 0)
+	if (check_is_open(g, pod, err) == 0 && check_is_own(g->s, pod, netns_fd, err) == 0 &&
+		sandbox_put(&g->s->sandboxes, pod->sandbox_id, netns_fd, err) == 0)
 		return 0;
 	goal_drop_allocations(g);
 	return -1;
@@ -305,7 +305,7 @@ int attach_rows_choose(
 
 /* --- the end of an attach ----------------------------------------------------------------- */
 
-static void set_attached(struct goal *g, struct allocation *a, const struct attach_pod *pod)
+static void set_attached(struct goal *g, struct allocation *a, const struct pod_attach *pod)
 {
 	struct alloc_row row;
 
@@ -317,10 +317,10 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 	if (pod)
 		str_replace(&row.netns_path, pod->netns_path);
 	if (pod && !*row.pod_uid) /* now the pod is known */
-		row_set_pod(&row, pod->uid, pod->name);
+		row_set_pod(&row, pod->pod_uid, pod->pod_name);
 	if (a->is_incomplete)
 		event_pod(&g->s->events, row.claim_namespace,
-			pod && pod->name ? pod->name : row.pod_name, row.pod_uid,
+			pod && pod->pod_name ? pod->pod_name : row.pod_name, row.pod_uid,
 			EVENT_ATTACH_INCOMPLETE, problem_text(&row, PROBLEM_INCOMPLETE));
 	row_end_loss(g, a, &row);
 	if (a->stage != LINK_IN_USE)
@@ -341,7 +341,7 @@ static void set_attached(struct goal *g, struct allocation *a, const struct atta
 	a->aim = AIM_NONE;
 }
 
-void attach_rows_commit(struct goal *g, const struct attach_pod *pod)
+void attach_rows_commit(struct goal *g, const struct pod_attach *pod)
 {
 	db_begin(g->s->tables.db);
 	FOR_EACH_ALLOCATION (a, g)
@@ -352,7 +352,7 @@ void attach_rows_commit(struct goal *g, const struct attach_pod *pod)
 
 /* A device that stays in the sandbox is attaching unless no step is due for it, so that the next
  * call completes it and no container starts before. */
-static void undo_allocation(struct goal *g, struct allocation *a, const struct attach_pod *pod)
+static void undo_allocation(struct goal *g, struct allocation *a, const struct pod_attach *pod)
 {
 	struct alloc_row row;
 
@@ -372,7 +372,7 @@ static void undo_allocation(struct goal *g, struct allocation *a, const struct a
 	}
 }
 
-void attach_rows_undo(struct goal *g, const struct attach_pod *pod)
+void attach_rows_undo(struct goal *g, const struct pod_attach *pod)
 {
 	FOR_EACH_ALLOCATION (a, g)
 		undo_allocation(g, a, pod);

@@ -68,11 +68,6 @@ static void list_unserved(const struct statd *s, const struct pod_attach *pod,
 static void refuse_sandbox(
 	struct statd *s, struct rpc_call *call, const struct pod_attach *pod, struct err *err)
 {
-	cleanup_free char *namespace = xstrdup_opt(pod->pod_namespace),
-			  *name = xstrdup_opt(pod->pod_name), *uid = xstrdup(pod->pod_uid);
-	const struct history_entry who = {
-		.namespace = namespace, .pod_name = name, .pod_uid = uid};
-
 	str_sanitize(err->message);
 	LOG(ERROR,
 		FIELDS(F("pod", pod->pod_uid), F("sandbox", pod->sandbox_id),
@@ -80,7 +75,7 @@ static void refuse_sandbox(
 		"the pod lacks networks of its annotation");
 	event_pod(&s->events, pod->pod_namespace, pod->pod_name, pod->pod_uid,
 		EVENT_ATTACH_FAILED, err->message);
-	history_error(&s->history, &who, err->message);
+	history_pod_error(&s->history, pod, err->message);
 	rpc_reply_err(call, err);
 }
 

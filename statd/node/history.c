@@ -29,7 +29,7 @@ static struct history_entry *entry_of(struct history *h, const struct history_en
 	return &h->entries[at];
 }
 
-void history_error(struct history *h, const struct history_entry *who, const char *error)
+static void history_error(struct history *h, const struct history_entry *who, const char *error)
 {
 	struct history_entry *e;
 
@@ -43,6 +43,17 @@ void history_error(struct history *h, const struct history_entry *who, const cha
 		str_replace(&e->pod_uid, who->pod_uid);
 		e->pod_name = xstrdup(who->pod_name);
 	}
+}
+
+void history_pod_error(struct history *h, const struct pod_attach *pod, const char *error)
+{
+	cleanup_free char *namespace = xstrdup_opt(pod->pod_namespace),
+			  *name = xstrdup_opt(pod->pod_name), *uid = xstrdup(pod->pod_uid);
+
+	history_error(h,
+		&(struct history_entry){
+			.namespace = namespace, .pod_name = name, .pod_uid = uid},
+		error);
 }
 
 void history_claim_error(struct history *h, const struct claim_ref *ref, const struct claim *claim,

@@ -18,9 +18,8 @@ struct history {
 	uint64_t clock;
 };
 
-/* Remembers the error. who has the names and UIDs, and is copied; without a claim it is about the
- * pod. */
-void history_error(struct history *h, const struct history_entry *who, const char *error);
+/* Remembers the error. The names and UIDs are copied. */
+void history_pod_error(struct history *h, const struct pod_attach *pod, const char *error);
 /* claim has the pod for which it is; NULL, or without a status if it could not be read. */
 void history_claim_error(struct history *h, const struct claim_ref *ref, const struct claim *claim,
 	const char *error);
