@@ -72,10 +72,8 @@ static void add_address(struct ip_set *to, const struct rec_ip *address)
 
 static void add_addresses(struct ip_set *to, const struct device_config *config)
 {
-	const struct interface_options *options = config_interface(config);
-
-	for (size_t i = 0; i < options->addresses.n; i++)
-		add_address(to, options->addresses.v[i].address);
+	FOR_EACH_ADDRESS (option, config)
+		add_address(to, option->address);
 }
 
 static void add_gateways(struct ip_set *to, const struct address_source *source, const struct device_config *config)
@@ -115,8 +113,8 @@ static bool shares_space(const struct address_pool_list *pools, const struct dev
 
 const struct rec_ip *rows_shared_address(const struct address_pool_list *pools, const struct alloc_row *row, const struct alloc_row *other)
 {
-	LIST_FOR_EACH (const struct address_option, own, &config_interface(row->config)->addresses)
-		LIST_FOR_EACH (const struct address_option, its, &config_interface(other->config)->addresses)
+	FOR_EACH_ADDRESS (own, row->config)
+		FOR_EACH_ADDRESS (its, other->config)
 			if (ip_compare(ip_of(&own->address->prefix), ip_of(&its->address->prefix)) == 0 &&
 				config_origin(row->config, own->address) == ORIGIN_RANGE &&
 				shares_space(pools, other->config, config_address_space(pools, row->config)))

@@ -33,8 +33,7 @@ static bool is_in_pool(const struct address_pool *pool, const struct device_conf
 
 bool config_has_family(const struct device_config *config, bool v6)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
+	FOR_EACH_ADDRESS (option, config)
 		if (rec_ip_is_v6(option->address) == v6)
 			return true;
 	return false;
@@ -63,8 +62,7 @@ bool routes_fit_source(const struct address_source *source, const struct device_
 bool config_has_former_subnet(
 	const struct address_pool *pool, const struct device_config *config)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
+	FOR_EACH_ADDRESS (option, config)
 		if (config_origin(config, option->address) == ORIGIN_RANGE &&
 			!is_in_pool(pool, config, option->address))
 			return true;
@@ -77,8 +75,7 @@ static bool is_outside_pool(
 {
 	bool had_range = false;
 
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
+	FOR_EACH_ADDRESS (option, config) {
 		if (rec_ip_is_v6(option->address) != v6)
 			continue;
 		if (is_in_pool(pool, config, option->address))
@@ -102,8 +99,7 @@ static bool is_in(const char *subnet_text, const struct ip_prefix *other)
 
 static bool is_in_own_subnet(const struct device_config *config, const struct ip_prefix *other)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
+	FOR_EACH_ADDRESS (option, config)
 		if (subnet_has(&option->address->prefix, other))
 			return true;
 	return false;
@@ -130,8 +126,7 @@ static bool can_use_gateway(const struct device_config *config, const char *text
 	const struct ip_prefix gateway = ip_prefix_from(text);
 	bool is_reached = false;
 
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
+	FOR_EACH_ADDRESS (option, config) {
 		const struct ip_prefix *own = &option->address->prefix;
 
 		if (ip_address_equal(own, &gateway))
@@ -180,8 +175,7 @@ static const char *borrowed_gateway(
 		router_in_routes(source->offer, v6, true) ||
 		(source->offer && first_of_family(&source->offer->gateways, v6)))
 		return NULL;
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
+	FOR_EACH_ADDRESS (option, config) {
 		const struct rec_ip *gateway =
 			pool_gateway_of(source->of_network, &option->address->prefix);
 
@@ -197,8 +191,7 @@ static const char *borrowed_gateway(
 static void list_gateways(const struct address_source *source,
 	const struct device_config *config, struct strlist *to)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
+	FOR_EACH_ADDRESS (option, config) {
 		const struct rec_ip *gateway =
 			follows_subnets(config, option->address)
 				? pool_gateway_of(source->pool, &option->address->prefix)
@@ -589,8 +582,7 @@ struct ip_prefix config_grown_subnet(const struct address_pool *pool,
 /* A running pod keeps its prefix length, so it gets a route on the link to the rest of its subnet. */
 static void add_grown_subnets(const struct address_pool *pool, struct device_config *config)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses) {
+	FOR_EACH_ADDRESS (option, config) {
 		const struct ip_prefix subnet = config_grown_subnet(pool, config, option);
 		cleanup_free struct rec_ip *to =
 			subnet.bits ? rec_ip_new(ip_prefix_text(&subnet).s) : NULL;

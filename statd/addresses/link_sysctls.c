@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "common/record/check.h"
+#include "statd/config/address_pool.h"
 #include "statd/config/manager_types.h"
 
 /* It decides whether the interface gets IPv6 addresses, so it is set after those that say how. */
@@ -171,9 +172,8 @@ void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
 
 static bool have_common_subnet(const struct device_config *a, const struct device_config *b)
 {
-	LIST_FOR_EACH (const struct address_option, of_a, &config_interface(a)->addresses)
-		LIST_FOR_EACH (
-			const struct address_option, of_b, &config_interface(b)->addresses)
+	FOR_EACH_ADDRESS (of_a, a)
+		FOR_EACH_ADDRESS (of_b, b)
 			if (ip_prefix_has(&of_a->address->prefix, &of_b->address->prefix) ||
 				ip_prefix_has(&of_b->address->prefix, &of_a->address->prefix))
 				return true;

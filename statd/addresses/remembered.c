@@ -10,6 +10,7 @@
 #include "common/base/text_file.h"
 #include "common/record/check.h"
 #include "statd/addresses/claim_defaults.h"
+#include "statd/config/address_pool.h"
 
 #define FILE_MODE 0644
 #define MAX_LABEL 63
@@ -124,8 +125,7 @@ void remembered_add_row(struct remembered *to, const struct alloc_row *row, bool
 		add_entry(to, &entry);
 	entry = owner;
 	entry.address_space = learnt_of(row->config)->address_space;
-	LIST_FOR_EACH (const struct address_option, option,
-		&config_interface(row->config)->addresses) {
+	FOR_EACH_ADDRESS (option, row->config) {
 		const enum address_origin origin = config_origin(row->config, option->address);
 
 		entry.address = option->address;

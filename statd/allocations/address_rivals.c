@@ -36,23 +36,18 @@ static bool is_only_remembered(const struct alloc_row *row, const struct rec_ip 
 
 void row_rival_addresses(const struct statd *s, const struct alloc_row *row, struct strlist *to)
 {
-	FOR_EACH_ALLOC_ROW (other, &s->tables) {
-		const struct interface_options *i = config_interface(other->config);
-
-		for (size_t n = 0; n < i->addresses.n && is_rival(row, other); n++)
-			if (to->n < REC_MAX_ITEMS &&
-				!is_only_remembered(other, i->addresses.v[n].address))
-				strlist_add(to, i->addresses.v[n].address->text);
-	}
+	FOR_EACH_ALLOC_ROW (other, &s->tables)
+		FOR_EACH_ADDRESS (option, other->config)
+			if (is_rival(row, other) && to->n < REC_MAX_ITEMS &&
+				!is_only_remembered(other, option->address))
+				strlist_add(to, option->address->text);
 }
 
 static bool has_address(const struct alloc_row *row, struct ip ip)
 {
-	const struct interface_options *i = config_interface(row->config);
-
-	for (size_t n = 0; n < i->addresses.n; n++)
-		if (ip_compare(ip_of(&i->addresses.v[n].address->prefix), ip) == 0 &&
-			!is_only_remembered(row, i->addresses.v[n].address))
+	FOR_EACH_ADDRESS (option, row->config)
+		if (ip_compare(ip_of(&option->address->prefix), ip) == 0 &&
+			!is_only_remembered(row, option->address))
 			return true;
 	return false;
 }

@@ -128,7 +128,6 @@ bool row_has_only_address(const struct statd *s, const struct alloc_row *row)
 
 void row_remember_addresses(struct statd *s, const struct alloc_row *row)
 {
-	const struct interface_options *options = config_interface(row->config);
 	const struct address_owner owner = {
 		.namespace = row->claim_namespace,
 		.pod_name = row_is_of_command(s, row) ? "" : row->pod_name,
@@ -138,7 +137,7 @@ void row_remember_addresses(struct statd *s, const struct alloc_row *row)
 		.request = row->request,
 	};
 
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+	FOR_EACH_ADDRESS (option, row->config)
 		if (config_origin(row->config, option->address) == ORIGIN_RANGE)
 			freed_add(&s->address_turns.freed, &owner, option->address->text);
 }
@@ -189,8 +188,7 @@ struct ip_set row_lost_addresses(const struct statd *s, const struct alloc_row *
 	if (!object->is_operators || !object->is_in_use_known || !address_pool_is_divided(pool))
 		return lost;
 	part = address_pool_set(pool);
-	LIST_FOR_EACH (const struct address_option, option,
-		&config_interface(row->config)->addresses) {
+	FOR_EACH_ADDRESS (option, row->config) {
 		struct ip ip = ip_of(&option->address->prefix);
 
 		if (config_origin(row->config, option->address) != ORIGIN_RANGE ||

@@ -291,7 +291,7 @@ static json_t *network_data(const struct alloc_row *row, const char *if_name)
 	for (size_t i = 0; i < row->addresses.n; i++)
 		strlist_add_once(&all, row->addresses.v[i]);
 	if (config_driver(row->config) && config_interface(row->config)->addresses.n > 0) {
-		LIST_FOR_EACH (const struct address_option, own, &config_interface(row->config)->addresses)
+		FOR_EACH_ADDRESS (own, row->config)
 			strlist_add_once(&all, own->address->text);
 		mac = config_mac(row->config);
 	}
@@ -413,8 +413,6 @@ const struct alloc_row **plan_rows(const struct plan *plan, const struct tables 
 /* What the pod has, or will have as far as it is known: then the files of the claim need no change when it is attached. */
 static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 {
-	const struct interface_options *options = config_interface(row->config);
-
 	if (row->attached_ms.set) {
 		ret->mac = xstrdup_opt(row->mac);
 		strlist_add_all(&ret->addresses, &row->addresses);
@@ -422,8 +420,8 @@ static void network_of(const struct alloc_row *row, struct prepared_device *ret)
 	}
 	if (!config_is_member(row->config))
 		ret->mac = xstrdup_opt(config_mac(row->config) ? config_mac(row->config) : row->prepared->mac);
-	for (size_t i = 0; i < options->addresses.n; i++)
-		strlist_add(&ret->addresses, options->addresses.v[i].address->text);
+	FOR_EACH_ADDRESS (option, row->config)
+		strlist_add(&ret->addresses, option->address->text);
 }
 
 char *row_network(const struct alloc_row *row)

@@ -18,6 +18,11 @@ const struct address_pool *address_pool_named_in(
 	const struct address_pool_list *pools, const struct device_config *config);
 struct title address_pool_title(const struct address_pool *pool);
 
+/* Loops over interface.addresses of a configuration, which may be NULL. */
+#define FOR_EACH_ADDRESS(option, config)                                                       \
+	LIST_FOR_EACH (                                                                        \
+		const struct address_option, option, &config_interface(config)->addresses)
+
 /* Fails with the reason if no claim may use this valid pool. */
 [[nodiscard]] int address_pool_check_safe(const struct address_pool *pool, struct err *err);
 /* Fails with ERR_BUSY if the operator has no addresses of a family for this node. */

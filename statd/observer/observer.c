@@ -419,8 +419,7 @@ static void on_rows_changed(void *ctx, const struct table_commit *commit)
 
 static bool lacks_address(const struct alloc_row *row)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(row->config)->addresses)
+	FOR_EACH_ADDRESS (option, row->config)
 		if (!config_withholds(row->config, option->address) &&
 			!strlist_has(
 				&row->addresses, ip_prefix_text(&option->address->prefix).s))

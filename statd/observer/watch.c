@@ -124,8 +124,7 @@ static void order_probe(struct observed_link *link, const struct alloc_row *row)
 
 	if (link->probe || why_rivals_are_not_asked(link->s, row))
 		return;
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(row->config)->addresses)
+	FOR_EACH_ADDRESS (option, row->config)
 		if (!config_withholds(row->config, option->address))
 			strlist_add(&request.addresses, option->address->text);
 	request.spares_siblings = ++link->n_probes % siblings_every != 0;

@@ -314,16 +314,15 @@ void annotation_keep_routes(struct plan_item *item, const struct pool *pool,
 	const struct address_pool_list *address_pools)
 {
 	const struct address_pool *source = address_pool_of(pool, address_pools);
-	const struct interface_options *options = config_interface(&item->config);
 	bool is_in_network = false;
 
 	if (!item->entry || item->entry->ips.n == 0)
 		return;
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+	FOR_EACH_ADDRESS (option, &item->config)
 		is_in_network |= pool_subnet_of(source, &option->address->prefix).bits != 0;
 	if (!is_in_network)
 		return;
 	str_replace(&item->config.interface->address_pool, source->name);
-	LIST_FOR_EACH (const struct address_option, option, &options->addresses)
+	FOR_EACH_ADDRESS (option, &item->config)
 		config_set_origin(&item->config, option->address, ORIGIN_ANNOTATION);
 }

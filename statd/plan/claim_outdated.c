@@ -99,8 +99,7 @@ char *row_outdated_address(const struct node_config *config, const struct alloc_
 char *row_outdated_subnet(const struct node_config *config, const struct alloc_row *row,
 	const struct device_config *described)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(described)->addresses) {
+	FOR_EACH_ADDRESS (option, described) {
 		const struct ip_prefix subnet = config_grown_subnet(
 			source_of_row(&config->spec, row).pool, described, option);
 
@@ -117,8 +116,7 @@ char *row_has_gateways_address(const struct node_config_spec *spec, const struct
 {
 	const struct address_source source = source_of_row(spec, row);
 
-	LIST_FOR_EACH (const struct address_option, option,
-		&config_interface(row->config)->addresses) {
+	FOR_EACH_ADDRESS (option, row->config) {
 		const struct ip_prefix *address = &option->address->prefix;
 
 		if ((pool_has_gateway(source.pool, address) ||
@@ -239,8 +237,7 @@ bool row_runs_on_outdated_child(const struct tables *tables, const struct alloc_
 
 static void list_own_addresses(const struct device_config *config, struct strlist *to)
 {
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(config)->addresses)
+	FOR_EACH_ADDRESS (option, config)
 		if (!config_was_given(config, option->address))
 			strlist_add(to, option->address->text);
 }
@@ -293,8 +290,7 @@ static bool has_subnets_of(const struct address_pool *pool, const struct alloc_r
 
 	if (!address_pool_has_ranges(pool) || config_has_origin(row->config, ORIGIN_ANNOTATION))
 		return true;
-	LIST_FOR_EACH (
-		const struct address_option, option, &config_interface(row->config)->addresses)
+	FOR_EACH_ADDRESS (option, row->config)
 		if (config_origin(row->config, option->address) == ORIGIN_RANGE)
 			has[rec_ip_is_v6(option->address)] =
 				pool_subnet_of(pool, &option->address->prefix).length ==

@@ -29,8 +29,7 @@ const char *pod_table_link(
 /* An address whose lease is over may be another host's. */
 static void add_configured(const struct alloc_row *row, size_t max, struct strlist *to)
 {
-	LIST_FOR_EACH (
-		const struct address_option, address, &config_interface(row->config)->addresses)
+	FOR_EACH_ADDRESS (address, row->config)
 		if (to->n < max && !(lease_is_over(row) &&
 					   config_withholds(row->config, address->address)))
 			strlist_add_once(to, address->address->text);

@@ -3,6 +3,8 @@
 
 #include <inttypes.h>
 
+#include "statd/allocations/addresses.h"
+
 #define MAX_NOTES 8 /* on addresses that two devices have */
 
 static void note_pool(const struct address_pool *pool, const struct taken_addresses *taken,
@@ -48,18 +50,14 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 	size_t n = 0, max = 0, n_notes = 0;
 	char text[IP_TEXT_SIZE];
 
-	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		const struct interface_options *options = config_interface(row->config);
-
-		for (size_t i = 0; i < options->addresses.n; i++) {
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		FOR_EACH_ADDRESS (option, row->config) {
 			all = array_grown(all, n, &max, sizeof(*all));
 			all[n] = (struct held_address){
 				.vlan = row->config->vlan.v, .device = row->device_name};
-			all[n].ip = ip_of(&options->addresses.v[i].address->prefix);
-			all[n++].ip.space = ip_space_of(config_address_space(
-				&s->config.spec.address_pools, row->config));
+			all[n].ip = ip_of(&option->address->prefix);
+			all[n++].ip.space = ip_space_of(row_address_space(s, row));
 		}
-	}
 	if (n > 1)
 		qsort(all, n, sizeof(*all), compare_held);
 	for (size_t i = 1; i < n && n_notes < MAX_NOTES; i++) {
@@ -75,8 +73,7 @@ static void note_duplicates(const struct statd *s, struct strlist *to)
 static bool has_address_near(
 	const struct alloc_row *row, const struct ip_prefix *gateway, const char **other)
 {
-	LIST_FOR_EACH (const struct address_option, option,
-		&config_interface(row->config)->addresses) {
+	FOR_EACH_ADDRESS (option, row->config) {
 		if (option->address->prefix.bits != gateway->bits)
 			continue;
 		if (ip_prefix_has(&option->address->prefix, gateway))
