@@ -192,8 +192,8 @@ static void work_fini(struct work *work)
 		strlist_fini(&work->answers[i].cdi_ids);
 	}
 	free(work->answers);
-	rec_fini(writer_prepared_desc(), &work->prepared);
-	rec_fini(writer_claim_desc(), &work->claim);
+	rec_fini(&rec_claim_prepare_result, &work->prepared);
+	rec_fini(&rec_claim_ref, &work->claim);
 	free(work->error);
 }
 
@@ -266,7 +266,7 @@ void dra_expect(struct dra *dra, const struct claim_expected *expected)
 	if (!work || work->batch->task->method != API_CLAIM_PREPARE || work->ahead ||
 		files_write_first(dra->files, &work->claim, expected->prepared, &ignored) < 0)
 		return;
-	rec_copy(writer_prepared_desc(), &work->prepared, expected->prepared);
+	rec_copy(&rec_claim_prepare_result, &work->prepared, expected->prepared);
 	work->ahead = true;
 }
 
@@ -282,13 +282,13 @@ int dra_rewrite(struct dra *dra, const struct claim_changed *changed, struct err
 [[nodiscard]] static int write_files(
 	struct dra *dra, struct work *work, const void *result, struct err *err)
 {
-	if (work->ahead && rec_equal(writer_prepared_desc(), &work->prepared, result))
+	if (work->ahead && rec_equal(&rec_claim_prepare_result, &work->prepared, result))
 		return 0;
 	/* the kubelet does not know these */
 	if (work->ahead && files_remove(dra->files, &work->claim, err) < 0)
 		return -1;
-	rec_fini(writer_prepared_desc(), &work->prepared);
-	rec_copy(writer_prepared_desc(), &work->prepared, result);
+	rec_fini(&rec_claim_prepare_result, &work->prepared);
+	rec_copy(&rec_claim_prepare_result, &work->prepared, result);
 	/* a new claim has a draft, which is quicker */
 	if (!work->ahead && files_write_first(dra->files, &work->claim, &work->prepared, err) == 0)
 		return 0;
@@ -390,7 +390,7 @@ static void batch_add(struct batch *batch, const dra_claim_t *wanted)
 				&err, ERR_INVALID, "the request names two claims of this UID");
 			work_fail(work, &err);
 		}
-		rec_fini(writer_claim_desc(), &claim);
+		rec_fini(&rec_claim_ref, &claim);
 		return;
 	}
 	work = &batch->works[batch->n_works++];

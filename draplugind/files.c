@@ -234,7 +234,7 @@ void files_unlink(struct files *f, enum files_socket which)
 static void put_claim(struct buf *request, enum writer_request what, const struct claim_ref *claim)
 {
 	buf_printf(request, "%c", (int)what);
-	rec_pack(writer_claim_desc(), claim, request);
+	rec_pack(&rec_claim_ref, claim, request);
 }
 
 [[nodiscard]] static int ask_of_claim(struct files *f, enum writer_request what, const struct claim_ref *claim,
@@ -244,7 +244,7 @@ static void put_claim(struct buf *request, enum writer_request what, const struc
 
 	put_claim(&request, what, claim);
 	if (prepared)
-		rec_pack(writer_prepared_desc(), prepared, &request);
+		rec_pack(&rec_claim_prepare_result, prepared, &request);
 	return ask_done(f, &request, err);
 }
 

@@ -19,11 +19,6 @@
 #define BUSY_MS     1000 /* until a kubelet that has not read all is tried again */
 #define MAX_DEVICES 1000 /* of a message: with the longest texts 1.4 MB, and a kubelet takes 4 MiB */
 
-static const struct rec_desc *known_desc(void)
-{
-	return api_method_info(API_DEVICES_HEALTH)->request;
-}
-
 static void fill(const struct health *h, const struct device_health *from, health_device_health_t *to)
 {
 	*to = (health_device_health_t){
@@ -60,7 +55,7 @@ static bool send_all(const struct health *h, const struct devices_health *known,
 static void unpack_known(const struct health *h, struct devices_health *ret)
 {
 	struct err err;
-	const int rc = rec_from_packed(known_desc(), h->known, ret, &err);
+	const int rc = rec_from_packed(&rec_devices_health, h->known, ret, &err);
 
 	assert(rc == 0); /* it was accepted once */
 	(void)rc;
@@ -81,7 +76,7 @@ static void report(struct health *h)
 	/* backwards: sending may find that a stream has ended, and the last watcher takes its place */
 	for (size_t i = h->n_watchers; i-- > 0;)
 		all &= send_all(h, &known, h->watchers[i]);
-	rec_fini(known_desc(), &known);
+	rec_fini(&rec_devices_health, &known);
 	(void)uv_timer_start(&h->timer, on_timer, all ? REPEAT_MS : BUSY_MS, 0);
 }
 
@@ -126,7 +121,7 @@ void health_init(struct health *h, uv_loop_t *loop, const char *node_name)
 void health_update(struct health *h, const struct devices_health *devices)
 {
 	free(h->known);
-	h->known = rec_packed(known_desc(), devices);
+	h->known = rec_packed(&rec_devices_health, devices);
 	h->is_current = true;
 	if (!uv_is_closing((uv_handle_t *)&h->timer))
 		(void)uv_timer_start(&h->timer, on_timer, 0, 0);

@@ -12,16 +12,6 @@
 #include "common/record/mp.h"
 #include "common/wire/api.h"
 
-const struct rec_desc *writer_claim_desc(void)
-{
-	return api_method_info(API_CLAIM_PREPARE)->request;
-}
-
-const struct rec_desc *writer_prepared_desc(void)
-{
-	return api_method_info(API_CLAIM_PREPARE)->result;
-}
-
 char *files_socket_path(const char *kubelet_dir, const char *driver, enum files_socket which)
 {
 	return which == FILES_REGISTRY
@@ -100,7 +90,7 @@ char *files_socket_path(const char *kubelet_dir, const char *driver, enum files_
 
 static void draft_fini(struct draft *draft)
 {
-	rec_fini(writer_claim_desc(), &draft->claim);
+	rec_fini(&rec_claim_ref, &draft->claim);
 	*draft = (struct draft){};
 }
 
@@ -124,12 +114,12 @@ static void draft_begin(struct writer *w, const struct claim_ref *claim)
 	if (cdi_draft_begin(&w->cdi, claim->uid, &draft->cdi, &ignored) < 0)
 		metadata_draft_cancel(&w->metadata, &draft->metadata, claim);
 	else
-		rec_copy(writer_claim_desc(), &draft->claim, claim);
+		rec_copy(&rec_claim_ref, &draft->claim, claim);
 }
 
 static bool draft_is_of(const struct draft *draft, const struct claim_ref *claim)
 {
-	return draft->claim.uid && rec_equal(writer_claim_desc(), &draft->claim, claim);
+	return draft->claim.uid && rec_equal(&rec_claim_ref, &draft->claim, claim);
 }
 
 /* Before any request but EXPECT: only write_first() uses a draft, and another claim of the same name has the same directory. */
@@ -337,22 +327,22 @@ static void list_devinfo(
 {
 	struct claim_prepare_result prepared = {};
 	struct claim_ref claim = {};
-	int r = take_record(writer_claim_desc(), bytes, &claim, err);
+	int r = take_record(&rec_claim_ref, bytes, &claim, err);
 
 	if (r == 0 && what == EXPECT)
 		draft_begin(w, &claim);
 	else if (r == 0)
 		draft_make_way(w, what, &claim);
 	if (r == 0 && (what == WRITE || what == WRITE_FIRST))
-		r = take_record(writer_prepared_desc(), bytes, &prepared, err);
+		r = take_record(&rec_claim_prepare_result, bytes, &prepared, err);
 	if (r == 0 && what == REMOVE)
 		r = remove_files(w, &claim, err);
 	else if (r == 0 && what == WRITE)
 		r = write_again(w, &claim, &prepared, err);
 	else if (r == 0 && what == WRITE_FIRST)
 		r = write_first(w, &claim, &prepared, err);
-	rec_fini(writer_prepared_desc(), &prepared);
-	rec_fini(writer_claim_desc(), &claim);
+	rec_fini(&rec_claim_prepare_result, &prepared);
+	rec_fini(&rec_claim_ref, &claim);
 	return r;
 }
 

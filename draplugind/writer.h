@@ -19,11 +19,11 @@ enum writer_request {
 	LISTEN = 'l',      /* and which socket, a byte: the answer has its descriptor */
 	UNLINK = 'u',      /* likewise, without one */
 	LOOK = 's',        /* likewise: fails if the socket is not there any more */
-	WRITE = 'w',       /* and the records of writer_claim_desc() and writer_prepared_desc() */
+	WRITE = 'w',       /* and the records rec_claim_ref and rec_claim_prepare_result */
 	WRITE_FIRST = 'f', /* likewise, and refused when the claim has files */
 	REMOVE = 'r',      /* and the first of them */
-	EXPECT = 'e',      /* likewise: the claim's files will be written soon. It has no answer */
-	CANCEL = 'c',      /* likewise: they will not */
+	EXPECT = 'e', /* likewise: the claim's files will be written soon. It has no answer */
+	CANCEL = 'c', /* likewise: they will not */
 };
 
 /* 32 devices of 32 attributes with 64 bytes a value are a fifth of it */
@@ -52,9 +52,6 @@ struct writer {
 	struct bound_socket sockets[FILES_SOCKETS];
 	struct draft draft;
 };
-
-const struct rec_desc *writer_claim_desc(void);
-const struct rec_desc *writer_prepared_desc(void);
 
 /* Whether the request has an answer. */
 bool writer_answers(const char *request);

@@ -48,6 +48,7 @@ struct claim_prepare_result {
 	struct REC_LIST(
 		struct prepared_device) devices; /* in the order of the allocation results */
 };
+extern const struct rec_desc rec_claim_prepare_result;
 
 /* What claim.prepare is going to answer, unless a device changes as it is set up. */
 struct claim_expected {
@@ -70,6 +71,7 @@ struct device_health {
 struct devices_health {
 	struct REC_LIST(struct device_health) devices;
 };
+extern const struct rec_desc rec_devices_health;
 
 struct pod_attach {
 	const char *pod_uid, *sandbox_id, *pod_name, *pod_namespace;

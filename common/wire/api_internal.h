@@ -54,10 +54,9 @@ extern const struct rec_desc rec_address_plugins, rec_address_plugins_result, re
 	rec_address_device, rec_address_leased, rec_address_lost, rec_address_renewed;
 /* api_front.c */
 extern const struct rec_desc rec_front_hello, rec_front_hello_result, rec_front_state,
-	rec_claim_prepare_result, rec_claim_expected, rec_claim_changed, rec_devices_health,
-	rec_pod_attach, rec_pod_attach_result, rec_pod_detach, rec_pod_check_result,
-	rec_run_start, rec_run_end, rec_run_result, rec_pod_ref, rec_pod_sync,
-	rec_pod_sync_result, rec_container_numa, rec_config_reload;
+	rec_claim_expected, rec_claim_changed, rec_pod_attach, rec_pod_attach_result,
+	rec_pod_detach, rec_pod_check_result, rec_run_start, rec_run_end, rec_run_result,
+	rec_pod_ref, rec_pod_sync, rec_pod_sync_result, rec_container_numa, rec_config_reload;
 /* api_query.c */
 extern const struct rec_desc rec_table_list, rec_table_list_result, rec_table_event,
 	rec_status_result, rec_pools_result, rec_config_result, rec_history_result,

@@ -418,7 +418,7 @@ static void announce(struct goal *g)
 		p->try.is_announced = true;
 		plan_result(&p->try.plan, &g->s->tables, &result);
 		rpc_notify(rpc_call_conn(g->call), API_CLAIM_EXPECTED, &expected);
-		rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &result);
+		rec_fini(&rec_claim_prepare_result, &result);
 	}
 	if (!p->try.is_marked)
 		p->try.is_marked = record_mark_pods(g->s, p->ref.uid, &ignored) == 0;
@@ -643,7 +643,7 @@ static void answer(struct prepare *p)
 
 	plan_result(&p->try.plan, &s->tables, &result);
 	rpc_reply(take_ptr(p->goal.call), &result, NULL);
-	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &result);
+	rec_fini(&rec_claim_prepare_result, &result);
 	if (p->try.owes_status)
 		status_queue_write(&s->status, &p->ref, NULL, make_status(p),
 			status_delay_ms(p), NULL, NULL);

@@ -316,7 +316,7 @@ static void take_addresses(struct run *run, const char *claim_uid)
 				strlist_fini(&device->addresses);
 				strlist_add_all(&device->addresses, &attached->addresses);
 			}
-	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &now);
+	rec_fini(&rec_claim_prepare_result, &now);
 }
 
 /* A pool's servers take the place of those of the lease. */
@@ -378,7 +378,7 @@ static void take_devices(struct run *run, const struct claim_prepare_result *pre
 {
 	struct claim_prepare_result copy;
 
-	rec_copy(api_method_info(API_CLAIM_PREPARE)->result, &copy, prepared);
+	rec_copy(&rec_claim_prepare_result, &copy, prepared);
 	for (size_t i = 0; i < copy.devices.n; i++)
 		LIST_ADD(&run->result.devices, copy.devices.v[i]);
 	free(copy.devices.v); /* its elements have moved */

@@ -97,5 +97,5 @@ void step_files(struct goal *g, struct allocation *a)
 
 	rows_result(&g->s->tables, claim.uid, &prepared);
 	goal_call(g, PEER_DRAPLUGIND, API_CLAIM_CHANGED, &request, NULL, on_written);
-	rec_fini(api_method_info(API_CLAIM_PREPARE)->result, &prepared);
+	rec_fini(&rec_claim_prepare_result, &prepared);
 }
