@@ -33,14 +33,6 @@ static const struct cli cli = {
 	.n_options = ARRAY_SIZE(cli_options),
 };
 
-[[nodiscard]] static int confine(
-	const struct draplugind *d, const struct draplugind_options *options, struct err *err)
-{
-	const struct file_place *places = PLACES(PLACE("runtime-dir", options->statd.runtime_dir));
-
-	return privileges_drop_and_confine(&draplugind_privileges, &d->user, places, err);
-}
-
 int main(int argc, char **argv)
 {
 	struct draplugind_options options = {
@@ -58,7 +50,9 @@ int main(int argc, char **argv)
 	int status;
 
 	daemon_begin(&cli, argc, argv, &options, &options.base);
-	if (draplugind_open(&d, &options, &err) < 0 || confine(&d, &options, &err) < 0)
+	if (draplugind_open(&d, &options, &err) < 0 ||
+		privileges_drop_and_confine(&draplugind_privileges, &d.user,
+			PLACES(PLACE("runtime-dir", options.statd.runtime_dir)), &err) < 0)
 		return daemon_cannot_start(&err);
 	draplugind_init(&d);
 	daemon_ready(&d.daemon);
