@@ -43,12 +43,11 @@ static void begin_try(struct runtime *r);
 static void on_connected(uv_poll_t *answer, int status, int events);
 static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *bytes);
 static void flush(struct runtime *r);
-static void end_try(struct runtime *r, const char *reason);
-static void end_try_at(struct runtime *r, enum log_level level, const char *reason);
+static void end_try(struct runtime *r, enum log_level level, const char *reason);
 
 static void on_register_timeout(uv_timer_t *timer)
 {
-	end_try(timer->data, "it does not answer the registration");
+	end_try(timer->data, LOG_WARN, "it does not answer the registration");
 }
 
 /* At a boot the runtime may start later. statd warns if it stays away. */
@@ -57,7 +56,7 @@ static void not_connected(struct runtime *r, struct err *err)
 	const bool is_absent = err->sys == ENOENT || err->sys == ECONNREFUSED;
 
 	(void)err_wrap(err, "%s", r->socket_path);
-	end_try_at(r, is_absent ? LOG_INFO : LOG_WARN, err->message);
+	end_try(r, is_absent ? LOG_INFO : LOG_WARN, err->message);
 	if (err->kind == ERR_CONFLICT)
 		r->events->shut_out(r->ctx, err);
 }
@@ -141,7 +140,8 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *bytes)
 	if (!r || n == 0)
 		return;
 	if (n < 0) {
-		end_try(r, n == UV_EOF ? "it closed the connection" : uv_strerror((int)n));
+		end_try(r, LOG_WARN,
+			n == UV_EOF ? "it closed the connection" : uv_strerror((int)n));
 		return;
 	}
 	fed = nri_feed(&r->nri, bytes->base, (size_t)n, &err);
@@ -159,7 +159,7 @@ static void on_read(uv_stream_t *stream, ssize_t n, const uv_buf_t *bytes)
 	if (fed == 0 && stream->write_queue_size > MAX_UNSENT)
 		fed = err_set(&err, ERR_INTERNAL, "it does not read our answers");
 	if (fed < 0)
-		end_try(r, err.message);
+		end_try(r, LOG_WARN, err.message);
 }
 
 struct write {
@@ -175,7 +175,7 @@ static void on_written(uv_write_t *req, int status)
 	free(write->data);
 	free(write);
 	if (status < 0 && r)
-		end_try(r, uv_strerror(status));
+		end_try(r, LOG_WARN, uv_strerror(status));
 }
 
 /* Sends what has collected. Never ends the connection, so it may be called while bytes are
@@ -224,13 +224,8 @@ static uint64_t with_jitter(uint64_t ms)
 	return ms + ms * (now_ns() % 256) / 1024;
 }
 
-static void end_try(struct runtime *r, const char *reason)
-{
-	end_try_at(r, LOG_WARN, reason);
-}
-
 /* level: of the message, if the plugin was not registered. */
-static void end_try_at(struct runtime *r, enum log_level level, const char *reason)
+static void end_try(struct runtime *r, enum log_level level, const char *reason)
 {
 	const bool was_registered = r->state == RUNTIME_REGISTERED;
 	const bool is_new = !str_equal(r->problem, reason);
