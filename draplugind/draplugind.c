@@ -135,8 +135,7 @@ static void on_changed(void *ctx, struct rpc_call *call, const void *request, in
 	struct err err;
 
 	if (!d->configured) {
-		(void)err_set(&err, ERR_UNAVAILABLE, "the driver has no name yet");
-		rpc_reply_err(call, &err);
+		rpc_refuse(call, ERR_UNAVAILABLE, "the driver has no name yet");
 	} else if (dra_rewrite(&d->dra, request, &err) < 0) {
 		rpc_reply_err(call, &err);
 		on_files_failed(d);

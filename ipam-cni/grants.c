@@ -119,10 +119,7 @@ static struct grant *find(const struct grants *g, const char *id)
 /* A later request has replaced it, or statd has no use for it any more. */
 static void refuse(struct rpc_call *call)
 {
-	struct err err;
-
-	(void)err_set(&err, ERR_BUSY, "the addresses of the device are being given back");
-	rpc_reply_err(call, &err);
+	rpc_refuse(call, ERR_BUSY, "the addresses of the device are being given back");
 }
 
 /* While ADD runs, DEL waits for its end. */

@@ -50,14 +50,6 @@
  * connections, and may not fill the memory of statd's container with them. */
 #define MAX_FRONT_UNREAD  (4u << 20)
 
-static void refuse(struct rpc_call *call, enum err_kind kind, const char *why)
-{
-	struct err err;
-
-	(void)err_set(&err, kind, "%s", why);
-	rpc_reply_err(call, &err);
-}
-
 static void on_close(void *ctx, struct rpc_conn *conn, const char *reason)
 {
 	struct statd *s = ctx;
@@ -100,7 +92,7 @@ static void let_sleep(struct statd *s, enum peer_role role, struct rpc_call *cal
 	}
 	if (!other || !rpc_conn_is_alive(other))
 		s->sleepers[role] = conn;
-	refuse(call, s->sleepers[role] == conn ? ERR_UNAVAILABLE : ERR_CONFLICT,
+	rpc_refuse(call, s->sleepers[role] == conn ? ERR_UNAVAILABLE : ERR_CONFLICT,
 		"this manager is not enabled in spec.deviceManagerConfigs of the configuration");
 }
 
@@ -116,7 +108,7 @@ static void serve_manager_hello(
 	struct err err;
 
 	if (role == PEER_NONE) {
-		refuse(call, ERR_INVALID, "there is no manager of this type");
+		rpc_refuse(call, ERR_INVALID, "there is no manager of this type");
 	} else if (role < PEER_NETNSD && !manager_is_wanted(s, role)) {
 		let_sleep(s, role, call);
 	} else if (peer_connected(&s->peers, role, rpc_call_conn(call), hello->version, &err) < 0) {
@@ -161,7 +153,7 @@ static void serve_manager_devices(
 	size_t n_spare = 0;
 
 	if (role == PEER_NONE || role >= PEER_NETNSD) {
-		refuse(call, ERR_CONFLICT, "call manager.hello first");
+		rpc_refuse(call, ERR_CONFLICT, "call manager.hello first");
 		return;
 	}
 	if (!config_section(&s->config, manager_types[role]))
@@ -211,7 +203,8 @@ static void serve_manager_record(
 	struct err err;
 
 	if (role == PEER_NONE || role >= PEER_NETNSD || !manager_types[role]->keeps_record)
-		refuse(call, ERR_CONFLICT, "only a manager that has a record can call it, after manager.hello");
+		rpc_refuse(call, ERR_CONFLICT,
+			"only a manager that has a record can call it, after manager.hello");
 	else if (manager_record_write(&s->records, manager_types[role], r->record, &err) < 0)
 		rpc_reply_err(call, &err);
 	else
@@ -253,7 +246,7 @@ static void serve_front_hello(
 		result.netns_ino = (struct rec_int){(int64_t)netns.st_ino, true};
 	}
 	if (role == PEER_NONE) {
-		refuse(call, ERR_INVALID, "unknown role");
+		rpc_refuse(call, ERR_INVALID, "unknown role");
 		return;
 	}
 	if (peer_connected(&s->peers, role, rpc_call_conn(call), hello->version, &err) < 0) {
@@ -296,7 +289,7 @@ static bool is_serving(const struct statd *s, struct rpc_call *call)
 	if (s->stopping)
 		rpc_call_drop(call); /* the peer repeats it to the next statd */
 	else if (!s->ready)
-		refuse(call, ERR_UNAVAILABLE,
+		rpc_refuse(call, ERR_UNAVAILABLE,
 			"statd is not ready yet; 'statctl status' shows what is missing");
 	return !s->stopping && s->ready;
 }
@@ -392,7 +385,7 @@ static bool is_from_administrator(struct rpc_call *call)
 static bool may_run(const struct statd *s, struct rpc_call *call)
 {
 	if (!s->stopping && !is_from_administrator(call)) {
-		refuse(call, ERR_CONFLICT, "only root can run a command with devices");
+		rpc_refuse(call, ERR_CONFLICT, "only root can run a command with devices");
 		return false;
 	}
 	return is_serving(s, call);
@@ -416,9 +409,9 @@ static void serve_config_reload(void *ctx, struct rpc_call *call, const void *re
 	struct statd *s = ctx;
 
 	if (!is_from_administrator(call))
-		refuse(call, ERR_CONFLICT, "only root can reload the configuration");
+		rpc_refuse(call, ERR_CONFLICT, "only root can reload the configuration");
 	else if (s->stopping || !table_is_initialized(s->tables.allocations))
-		refuse(call, ERR_UNAVAILABLE, "statd is starting or stopping");
+		rpc_refuse(call, ERR_UNAVAILABLE, "statd is starting or stopping");
 	else
 		config_file_reload(s, call, request, fds[0]);
 }

@@ -433,6 +433,17 @@ void rpc_reply_err(struct rpc_call *call, const struct err *err)
 	rpc_call_drop(call);
 }
 
+void rpc_refuse(struct rpc_call *call, enum err_kind kind, const char *fmt, ...)
+{
+	struct err err;
+	va_list ap;
+
+	va_start(ap, fmt);
+	(void)err_vset(&err, kind, fmt, ap);
+	va_end(ap);
+	rpc_reply_err(call, &err);
+}
+
 /* err has why the request is not valid, if it is not. */
 [[nodiscard]] static int check_request(const struct rpc_call *call, int first_fd, struct err *err)
 {

@@ -67,6 +67,9 @@ uint64_t rpc_call_left_ms(const struct rpc_call *call);
  * keeps them. Both functions free the call, and do nothing else if the peer has disconnected. */
 void rpc_reply(struct rpc_call *call, const void *result, const int *fds);
 void rpc_reply_err(struct rpc_call *call, const struct err *err);
+/* rpc_reply_err() with a new error. */
+void rpc_refuse(struct rpc_call *call, enum err_kind kind, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
 
 /* Frees the call without an answer. The caller gets an error when the connection ends. */
 void rpc_call_drop(struct rpc_call *call);

@@ -678,7 +678,6 @@ static bool end_with_error(struct prepare *p, const struct err *err)
 	const uint64_t limit_ms = (uint64_t)g->s->options->prepare_wait_s * 1000;
 	const uint64_t waited_ms = now_ms() - p->since_ms;
 	const bool passes = err->kind == ERR_BUSY || err->kind == ERR_UNAVAILABLE;
-	struct err replaced;
 
 	if (passes && !rpc_call_is_local(g->call) &&
 		(g->s->stopping || !rpc_call_conn(g->call))) {
@@ -690,9 +689,8 @@ static bool end_with_error(struct prepare *p, const struct err *err)
 	} else if (!passes || rpc_call_is_local(g->call) || waited_ms >= limit_ms) {
 		refuse(p, err);
 	} else if (is_replaced(p)) {
-		(void)err_set(&replaced, ERR_CONFLICT,
+		rpc_refuse(take_ptr(g->call), ERR_CONFLICT,
 			"a later call for the same claim has replaced this one");
-		rpc_reply_err(take_ptr(g->call), &replaced);
 	} else {
 		try_later(p, err, limit_ms - waited_ms);
 		return true;

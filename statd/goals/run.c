@@ -534,10 +534,7 @@ void run_end(struct statd *s, struct rpc_call *call, const struct run_end *reque
 		return;
 	}
 	if (run->call) {
-		struct err err;
-
-		(void)err_set(&err, ERR_BUSY, "run.start is not answered yet");
-		rpc_reply_err(call, &err);
+		rpc_refuse(call, ERR_BUSY, "run.start is not answered yet");
 		return;
 	}
 	run->call = call;

@@ -88,9 +88,8 @@ static void on_counted(
 	struct err err;
 
 	if (failure || c->s->stopping) {
-		(void)err_set(&err, ERR_UNAVAILABLE, "counting the pod's interfaces: %s",
+		rpc_refuse(c->call, ERR_UNAVAILABLE, "counting the pod's interfaces: %s",
 			failure ? failure->message : "statd stops");
-		rpc_reply_err(c->call, &err);
 	} else if (count->n_links.v > (int64_t)c->unserved.n) { /* one is the cluster's */
 		attach_start(c->s, c->call, &c->pod, &c->netns_fd);
 	} else {

@@ -290,7 +290,6 @@ void reconfigure_answer(struct statd *s, struct rpc_call *call)
 {
 	cleanup_lacks struct lacks lacks = {};
 	const struct empty none = {};
-	struct err err;
 
 	if (s->n_configuring > 0) {
 		s->reload_call = call;
@@ -303,8 +302,8 @@ void reconfigure_answer(struct statd *s, struct rpc_call *call)
 		rpc_reply(call, &none, NULL);
 		return;
 	}
-	(void)err_set(&err, ERR_CONFLICT, "%s is applied only in part: %s", s->options->config, lacks.v[0].message);
-	rpc_reply_err(call, &err);
+	rpc_refuse(call, ERR_CONFLICT, "%s is applied only in part: %s", s->options->config,
+		lacks.v[0].message);
 }
 
 static void add_unsafe_pools(const struct statd *s, struct lacks *to)

@@ -188,7 +188,6 @@ void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, in
 	const struct diagnose_request *r = request;
 	struct diagnosis *d =
 		NEW(struct diagnosis, .s = statd, .call = call, .deadline.run = on_deadline);
-	struct err err;
 
 	rec_copy(api_method_info(API_DIAGNOSE)->request, &d->request, r);
 	FOR_EACH_ROW (at, d->s, ALLOC_BY_CLAIM, r->claim_uid)
@@ -200,10 +199,9 @@ void diagnosis_serve(void *statd, struct rpc_call *call, const void *request, in
 			      &(struct inspection_order){d->request.destination,
 				      d->request.connection, on_link_inspected, d}))
 		return;
-	(void)err_set(&err, d->key ? ERR_BUSY : ERR_NOT_FOUND,
+	rpc_refuse(call, d->key ? ERR_BUSY : ERR_NOT_FOUND,
 		d->key ? "device %s is being checked already: try again in two seconds"
 		       : "the claim does not have device %s",
 		r->device);
-	rpc_reply_err(call, &err);
 	diagnosis_free(d);
 }

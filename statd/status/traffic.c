@@ -353,12 +353,10 @@ void traffic_query(
 	void *ctx, struct rpc_call *call, const void *request UNUSED, int *fds UNUSED)
 {
 	struct traffic *t = traffic_get(ctx);
-	struct err err;
 
 	if (t->n_queries == MAX_QUERIES) {
-		(void)err_set(
-			&err, ERR_BUSY, "%d calls wait for the counters already", MAX_QUERIES);
-		rpc_reply_err(call, &err);
+		rpc_refuse(
+			call, ERR_BUSY, "%d calls wait for the counters already", MAX_QUERIES);
 		return;
 	}
 	t->queries[t->n_queries++] = call;
