@@ -17,59 +17,25 @@
 #define MAX_CLAIM_BYTES (64u << 10) /* of run.start, as UTF-8; UTF-16 takes twice as many */
 
 static const struct cli_option options_table[] = {
-	{
-		.name = "network",
-		.type = CLI_PATHS,
-		.offset = offsetof(struct run_options, networks),
-		.arg = "NETWORK",
-		.doc = "get a device of this network or pool; may be given several times",
-	},
-	{
-		.name = "claim",
-		.letter = 'c',
-		.type = CLI_PATHS,
-		.offset = offsetof(struct run_options, claims),
-		.arg = "FILE",
-		.doc = "a ResourceClaim or ResourceClaimTemplate; may be given several times",
-	},
-	{
-		.name = "netns",
-		.letter = 'n',
-		.type = CLI_PATH,
-		.offset = offsetof(struct run_options, netns),
-		.arg = "NAME",
-		.doc = "attach the devices to this network namespace, a name of ip-netns(8) or a path, "
-		       "instead of a new one",
-	},
-	{
-		.name = "name",
-		.type = CLI_TEXT,
-		.offset = offsetof(struct run_options, name),
-		.arg = "NAME",
-		.doc = "the name for statctl and for the identity in a network, by default the command's",
-	},
-	{
-		.name = "quiet",
-		.letter = 'q',
-		.type = CLI_FLAG,
-		.offset = offsetof(struct run_options, quiet),
-		.doc = "do not print the devices",
-	},
-	{
-		.name = "wait",
-		.type = CLI_UINT,
-		.offset = offsetof(struct run_options, wait_s),
-		.arg = "SECONDS",
-		.doc = "how long to wait for statd and its managers",
-		.min = 0,
-		.max = 3600,
-	},
-	{
-		.name = "keep-waiting",
-		.type = CLI_FLAG,
-		.offset = offsetof(struct run_options, keeps_waiting),
-		.doc = "wait without a limit for statd, a parent, a carrier, a free device or an address",
-	},
+	{CLI_OPTION(struct run_options, networks, "network", CLI_PATHS, "NETWORK",
+		"get a device of this network or pool; may be given several times")},
+	{CLI_OPTION(struct run_options, claims, "claim", CLI_PATHS, "FILE",
+		 "a ResourceClaim or ResourceClaimTemplate; may be given several times"),
+		.letter = 'c'},
+	{CLI_OPTION(struct run_options, netns, "netns", CLI_PATH, "NAME",
+		 "attach the devices to this network namespace, a name of ip-netns(8) or a path, "
+		 "instead of a new one"),
+		.letter = 'n'},
+	{CLI_OPTION(struct run_options, name, "name", CLI_TEXT, "NAME",
+		"the name for statctl and for the identity in a network, by default the command's")},
+	{CLI_OPTION(struct run_options, quiet, "quiet", CLI_FLAG, NULL,
+		 "do not print the devices"),
+		.letter = 'q'},
+	{CLI_OPTION(struct run_options, wait_s, "wait", CLI_UINT, "SECONDS",
+		 "how long to wait for statd and its managers"),
+		.max = 3600},
+	{CLI_OPTION(struct run_options, keeps_waiting, "keep-waiting", CLI_FLAG, NULL,
+		"wait without a limit for statd, a parent, a carrier, a free device or an address")},
 	STATD_CLIENT_OPTIONS(struct run_options, statd),
 };
 
