@@ -17,6 +17,7 @@
 /* ids are our own and count up: they spread by themselves */
 #define HASH_FUNCTION(key, len, hash) memcpy(&(hash), key, len)
 #include <uthash.h>
+#include <utlist.h>
 
 #include "common/base/log.h"
 #include "common/base/util.h"
@@ -344,15 +345,12 @@ static struct rpc_call *call_new(struct rpc_conn *conn, const struct rpc_message
 		.def = conn->def,
 		.ctx = conn->ctx,
 		.begun_ns = now_ns(),
-		.next = conn->calls,
 		.id = m->id,
 		.method = m->method,
 		.deadline_ms = MIN(m->deadline_ms, now_ms() + api_method_info(m->method)->deadline_ms),
 		.request = read_request(m, err));
 
-	if (conn->calls)
-		conn->calls->prev = call;
-	conn->calls = call;
+	DL_PREPEND(conn->calls, call);
 	conn->n_calls++;
 	return call;
 }
@@ -375,12 +373,7 @@ void rpc_call_drop(struct rpc_call *call)
 		rpc_local_answer(call->local, NULL, &err);
 	}
 	if (conn) {
-		if (call->prev)
-			call->prev->next = call->next;
-		else
-			conn->calls = call->next;
-		if (call->next)
-			call->next->prev = call->prev;
+		DL_DELETE(conn->calls, call);
 		conn->n_calls--;
 	}
 	record_free(api_method_info(call->method)->request, call->request);
@@ -541,13 +534,8 @@ static void fail_pending(struct rpc_conn *conn)
 
 static void conn_end(struct rpc_conn *conn)
 {
-	while (conn->calls) {
-		struct rpc_call *call = conn->calls;
-
-		conn->calls = call->next;
+	for (struct rpc_call *call = take_ptr(conn->calls); call; call = call->next)
 		call->conn = NULL;
-		call->prev = call->next = NULL;
-	}
 	fail_pending(conn);
 	rpc_stream_fini(&conn->stream);
 }
