@@ -37,7 +37,6 @@ static RECORD(rec_list, struct known_routers, "routers", NULL, "the list",
 void known_routers_fini(struct known_routers *list)
 {
 	rec_fini(&rec_list, list);
-	*list = (struct known_routers){};
 }
 
 static size_t index_of(const struct known_routers *list, const struct known_router *like)

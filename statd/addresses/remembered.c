@@ -46,7 +46,6 @@ static RECORD(rec_remembered, struct remembered, "names", NULL, "the file",
 void remembered_fini(struct remembered *m)
 {
 	rec_fini(&rec_remembered, m);
-	*m = (struct remembered){};
 }
 
 /* --- the file ----------------------------------------------------------------------------- */

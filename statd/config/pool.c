@@ -310,12 +310,6 @@ static const char *const attributes[FILTER_MAX] = {
 	[FILTER_GROUPS] = "group",
 };
 
-/* The list of a filter that a field is; the record's table says where. */
-static const struct strlist *field_list(const struct pool_filter *filter, int field)
-{
-	return (const void *)((const char *)filter + pool_filter_fields[field].offset);
-}
-
 /* "" if the device has none. The caller's. */
 static char *attribute_text(const struct device *device, const char *name)
 {
@@ -414,7 +408,7 @@ static bool has_manager(const struct strlist *names, const struct manager_type *
 static bool field_takes(const struct pool_filter *filter, int field,
 	const struct manager_type *manager, const struct device *device)
 {
-	const struct strlist *list = field_list(filter, field);
+	const struct strlist *list = rec_below(&pool_filter_fields[field], filter);
 	cleanup_free char *text = NULL;
 
 	if (list->n == 0 || manager->filter[field] == FILTER_IGNORED)
@@ -707,7 +701,8 @@ static const char *why_never(int field, const char *entry)
 void pool_doubts(const struct pool *pool, struct strlist *to)
 {
 	for (int field = 0; pool->filter && field < FILTER_MAX; field++) {
-		const struct strlist *list = field_list(pool->filter, field);
+		const struct strlist *list =
+			rec_below(&pool_filter_fields[field], pool->filter);
 
 		for (size_t i = 0; i < list->n; i++) {
 			const char *why = why_never(field, list->v[i]);
