@@ -19,11 +19,6 @@ union match_info {
 	struct xt_conntrack_mtinfo2 conntrack; /* revision 3 begins with the same members */
 };
 
-static enum truth unless(enum truth truth, bool is_inverted)
-{
-	return is_inverted ? TRUTH_YES - truth : truth;
-}
-
 static enum truth port_in(
 	const struct example_packet *p, enum end end, uint16_t first, uint16_t last)
 {
@@ -39,10 +34,10 @@ static enum truth port_in(
 
 static enum truth match_udp(const struct example_packet *p, const struct xt_udp *udp)
 {
-	const enum truth source = unless(port_in(p, SOURCE_PORT, udp->spts[0], udp->spts[1]),
+	const enum truth source = negated(port_in(p, SOURCE_PORT, udp->spts[0], udp->spts[1]),
 		udp->invflags & XT_UDP_INV_SRCPT);
 	const enum truth destination =
-		unless(port_in(p, DESTINATION_PORT, udp->dpts[0], udp->dpts[1]),
+		negated(port_in(p, DESTINATION_PORT, udp->dpts[0], udp->dpts[1]),
 			udp->invflags & XT_UDP_INV_DSTPT);
 
 	return MIN(source, destination);
@@ -77,7 +72,7 @@ static enum truth match_multiport(
 		if (list->flags != XT_MULTIPORT_SOURCE)
 			any = MAX(any, port_in(p, DESTINATION_PORT, first, last));
 	}
-	return unless(any, list->invert);
+	return negated(any, list->invert);
 }
 
 static enum truth match_conntrack(

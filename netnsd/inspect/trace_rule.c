@@ -85,11 +85,6 @@ static bool is_known(const struct machine *m, int at, size_t size)
 	return true;
 }
 
-static enum truth negated(enum truth truth, bool is_negated)
-{
-	return is_negated ? TRUTH_YES - truth : truth;
-}
-
 /* --- comparisons -------------------------------------------------------------------------- */
 
 static enum truth compare(

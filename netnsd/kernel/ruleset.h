@@ -92,6 +92,11 @@ const char *attr_text(const struct nlattr *attr);
 
 enum truth { TRUTH_NO, TRUTH_MAYBE, TRUTH_YES };
 
+static inline enum truth negated(enum truth truth, bool is_negated)
+{
+	return is_negated ? TRUTH_YES - truth : truth;
+}
+
 /* Whether the set has the key; with key NULL, whether it has an unknown key. Appends the attribute with a map's value. */
 typedef enum truth set_lookup_fn(
 	void *ctx, const struct ruleset_set *set, const uint8_t *key, struct buf *ret_data);
