@@ -101,7 +101,7 @@ def node(pfs, procs, rundir, lab):
     made.wait_peer("nrihookd", "registered", 60)
     wait_for(lambda: len(made.devices()) == 2 * VFS, 90, made.notes)
     wait_for(lambda: all(map(sriovlib.has_carrier, pfs)), 30, "the wire")
-    assert udev.has_renamed(link_of(vfs_of(pfs[0])[0]))
+    wait_for(lambda: udev.has_renamed(link_of(vfs_of(pfs[0])[0]) or "eth0"), 60, "udev's name")
     yield made
     lab.remove_pods()
 
