@@ -311,6 +311,17 @@ void settle_after(struct goal *g)
 	}
 }
 
+/* One call writes all files of a claim, so one of its rows stands for it: preferably one whose files are due. */
+static const struct alloc_row *row_lacking_files(const struct statd *s, const char *claim_uid)
+{
+	const struct alloc_row *found = NULL;
+
+	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid)
+		if (lacks_files(s, row) && (!found || row->files_due.v))
+			found = row;
+	return found;
+}
+
 static void on_next_gate(struct retry *alarm)
 {
 	struct statd *s = container_of(alarm, struct statd, goals.gate_alarm);
@@ -318,7 +329,7 @@ static void on_next_gate(struct retry *alarm)
 
 	if (!peer_conn(&s->peers, PEER_DRAPLUGIND)) /* its next hello begins again */
 		return;
-	if (table_index_first(s->tables.allocations, ALLOC_BY_CLAIM, uid))
+	if (row_lacking_files(s, uid))
 		settle_soon(s, uid)->chores |= DUE(STEP_FILES);
 	if (s->goals.gates.n > 0)
 		retry_in(&s->goals.retries, alarm, GATE_PACE_MS);
@@ -330,11 +341,14 @@ void settle_files(struct statd *s)
 	struct goals *goals = &s->goals;
 
 	strlist_fini(&goals->gates);
-	FOR_EACH_ALLOC_ROW (row, &s->tables)
-		if (lacks_files(s, row) && row->files_due.v)
+	FOR_EACH_ALLOC_ROW (row, &s->tables) {
+		if (row != row_lacking_files(s, row->claim_uid))
+			continue;
+		if (row->files_due.v)
 			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_FILES);
-		else if (lacks_files(s, row))
+		else
 			strlist_add(&goals->gates, row->claim_uid);
+	}
 	goals->gate_alarm.run = on_next_gate;
 	if (goals->gates.n > 0)
 		retry_in(&goals->retries, &goals->gate_alarm, goals->gates.n * GATE_PACE_MS);
