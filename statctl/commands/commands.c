@@ -90,12 +90,6 @@ const struct command *command_find(const char *name, struct err *err)
 	return NULL;
 }
 
-int wrong_usage(struct err *err, const char *text)
-{
-	(void)err_set(err, ERR_INVALID, "%s", text);
-	return RUN_USAGE;
-}
-
 /* Appends the text at HELP_INDENT, in lines of at most HELP_WIDTH. */
 static void put_help(const char *text, struct buf *out)
 {

@@ -51,7 +51,11 @@ struct request {
 #define RUN_USAGE (-2)
 typedef int command_run(struct statctl *s, const struct request *request, struct err *err);
 /* Fills err, and returns RUN_USAGE. */
-int wrong_usage(struct err *err, const char *text);
+static inline int wrong_usage(struct err *err, const char *text)
+{
+	(void)err_set(err, ERR_INVALID, "%s", text);
+	return RUN_USAGE;
+}
 
 /* Options that only some commands have. */
 enum command_option {
