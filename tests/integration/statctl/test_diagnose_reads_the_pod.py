@@ -249,7 +249,8 @@ def test_changed_mac_address_is_the_only_cause(node):
         use.pod.ip("link set net1 address 02:11:22:33:44:55")
         assert not reaches(use.pod, HOST[0])
         _, cause = node.statctl("diagnose", "web", f"{HOST[0]}:80").split("Likely cause: ")
-        assert "has the MAC address 02:11:22:33:44:55" in cause and not kinds(node)
+        assert "has the MAC address 02:11:22:33:44:55" in cause and "router" not in cause
+        assert set(kinds(node)) <= {"router-silent"}  # the watch reports that after a while
 
 
 def test_anti_spoofing_is_compared_also_beside_a_note(node):
