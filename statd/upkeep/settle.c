@@ -23,8 +23,7 @@
 #include "statd/upkeep/tables.h"
 #include "statd/upkeep/leases.h"
 
-#define DHCP_PAUSES  3
-#define GATE_PACE_MS 2 /* between two claims whose gates are written again */
+#define DHCP_PAUSES 3
 
 struct settle {
 	struct goal goal;
@@ -311,49 +310,11 @@ void settle_after(struct goal *g)
 	}
 }
 
-/* One call writes all files of a claim, so one of its rows stands for it: preferably one whose files are due. */
-static const struct alloc_row *row_lacking_files(const struct statd *s, const char *claim_uid)
-{
-	const struct alloc_row *found = NULL;
-
-	FOR_EACH_ALLOC_ROW_WITH (row, &s->tables, ALLOC_BY_CLAIM, claim_uid)
-		if (lacks_files(s, row) && (!found || row->files_due.v))
-			found = row;
-	return found;
-}
-
-static void on_next_gate(struct retry *alarm)
-{
-	struct statd *s = container_of(alarm, struct statd, goals.gate_alarm);
-	cleanup_free char *uid = s->goals.gates.v[--s->goals.gates.n];
-
-	if (!peer_conn(&s->peers, PEER_DRAPLUGIND)) /* its next hello begins again */
-		return;
-	if (row_lacking_files(s, uid))
-		settle_soon(s, uid)->chores |= DUE(STEP_FILES);
-	if (s->goals.gates.n > 0)
-		retry_in(&s->goals.retries, alarm, GATE_PACE_MS);
-}
-
-/* draplugind writes the files of one claim at a time, and nearly all gates are open already. So new pods come before those. */
 void settle_files(struct statd *s)
 {
-	struct goals *goals = &s->goals;
-
-	strlist_fini(&goals->gates);
-	FOR_EACH_ALLOC_ROW (row, &s->tables) {
-		if (row != row_lacking_files(s, row->claim_uid))
-			continue;
-		if (row->files_due.v)
-			settle_soon(s, row->claim_uid)->chores |= DUE(STEP_FILES);
-		else
-			strlist_add(&goals->gates, row->claim_uid);
-	}
-	goals->gate_alarm.run = on_next_gate;
-	if (goals->gates.n > 0)
-		retry_in(&goals->retries, &goals->gate_alarm, goals->gates.n * GATE_PACE_MS);
-	else
-		(void)retry_cancel(&goals->retries, &goals->gate_alarm);
+	TABLE_FOR_EACH (at, s->tables.allocations)
+		if (lacks_files(s, alloc_row_of(at)))
+			settle_soon(s, alloc_row_of(at)->claim_uid)->chores |= DUE(STEP_FILES);
 }
 
 void settle_descriptions(struct statd *s)

@@ -8,11 +8,12 @@ import pytest
 
 from lan_node import LanNode, kinds
 from procs import wait_for
-from world import LAN, ROUTER
+from world import LAN, ROUTER, reaches
 
 pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
 
 LINKS = ("net1", "net2")
+VIRTUAL = "192.0.2.77"
 
 
 @pytest.fixture
@@ -56,3 +57,21 @@ def test_each_link_has_its_address_and_renews_it(node, world, rp_filter, is_plai
         wait_for(lambda: server.count("DHCPACK") >= answers + 3 * len(LINKS), 70, "renewals")
         assert own.items() <= learnt_by(world.peer).items()
         assert kinds(node) == []
+
+
+@pytest.mark.parametrize(
+    ("devices", "interface", "is_reached"),
+    [
+        (["lan-0"], {}, True),
+        (["lan-0", "lan-1"], {}, False),
+        (["lan-0", "lan-1"], {"arpIgnore": 0}, True),
+    ],
+    ids=["one-link", "two-links", "as-before"],
+)
+def test_virtual_address_on_the_loopback(node, world, devices, interface, is_reached):
+    node.serve()
+    node.start_networks({"name": "lan", "dhcp": True, "parameters": {"interface": interface}})
+    with node.use(devices, {"podIfName": "net%d"}) as use:
+        use.pod.ip("link set lo up")
+        use.pod.ip(f"address add {VIRTUAL}/32 dev lo")
+        assert reaches(world.peer, VIRTUAL) == is_reached
