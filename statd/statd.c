@@ -366,7 +366,6 @@ static void close_all(struct statd *s)
 	queue_close(s);
 	probes_close(s); /* after the inspections, which cancel their orders */
 	strlist_fini(&s->goals.unjudged);
-	strlist_fini(&s->goals.gates);
 	status_queue_close(&s->status);
 	offer_close(s);
 	publisher_close(&s->publisher);

@@ -74,9 +74,6 @@ struct goals {
 	/* Pools with a change whose pods have ended before its verdict, and the end of that wait: observer/inspection.c. */
 	struct strlist unjudged;
 	struct retry unjudged_alarm;
-	/* The claims whose gates draplugind has not written since its hello, and the turn of the next: upkeep/settle.c. */
-	struct strlist gates;
-	struct retry gate_alarm;
 	struct retry lease_alarm;     /* runs while nothing renews a lease: renewals.c */
 	struct retry lease_end_alarm; /* at the end of the first lease */
 };
