@@ -114,8 +114,8 @@ decide only while nrihookd is away or late. These containers cannot restart mean
 pod that has renamed its interface, that has a sandboxed runtime, or that has a user namespace
 under runc 1.1. A device on vfio-pci, and one that Multus attaches, has no gate.
 
-With *--on-attach-failure=log*, draplugind writes no gates. The chart sets that option if nrihookd
-has it.
+With *--on-attach-failure=log*, draplugind writes no gates for new pods. The chart sets that option
+if nrihookd has it.
 
 # FILES
 

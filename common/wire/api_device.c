@@ -304,6 +304,8 @@ FIELDS_OF(alloc_row_fields){
 		"of its interface in the pod"),
 	REC_BOOL(struct alloc_row, files_due, "FilesDue", REC_OPTIONAL,
 		"the claim's containers do not read all of it yet"),
+	REC_BOOL(struct alloc_row, has_open_gate, "GateIsOpen", REC_OPTIONAL,
+		"the files of the claim's containers were written after its attach"),
 	REC_STRLIST(struct alloc_row, pods, "Pods", REC_OPTIONAL, MAX_CONSUMERS, NULL,
 		"pods that may have it, where it is not known which one"),
 	REC_SUB(struct alloc_row, multus, "Multus", REC_OPTIONAL, struct multus_device,

@@ -260,6 +260,7 @@ struct alloc_row {
 		pod_absent; /* the runtime has listed no sandbox of its pod, and started none since */
 	struct rec_bool
 		files_due; /* the files of the claim's containers lack something of this row */
+	struct rec_bool has_open_gate; /* those files were written after its attach */
 	struct rec_bool
 		is_of_limit; /* the scheduler made the claim for an extended resource; it ends with its pod */
 	struct rec_bool has_left; /* it has been in a sandbox of pod_uid that has ended since */

@@ -9,7 +9,7 @@
  * was started with.
  *
  * The gate of the containers (common/wire/claim_files.h) opens with the first attach. No container that nrihookd admits needs
- * that, so the attach does not wait for it. It is in no record: all gates are written whenever draplugind connects.
+ * that, so the attach does not wait for it. The row says when it is open.
  *
  * The claim's record has that its files are due. So if draplugind does not run at that moment, or this process
  * ends, the files are written when draplugind connects again.
@@ -37,8 +37,9 @@ void files_write_soon(struct goal *g, struct allocation *a)
 		a->due |= DUE(STEP_FILES);
 }
 
-void files_open_gate(struct goal *g, struct allocation *a, const struct alloc_row *row)
+void files_open_gate(struct goal *g, struct allocation *a, struct alloc_row *row)
 {
+	row->has_open_gate = (struct rec_bool){};
 	if (!row_is_of_command(g->s, row) && peer_conn(&g->s->peers, PEER_DRAPLUGIND))
 		a->claim->chores |= DUE(STEP_FILES);
 }
@@ -54,6 +55,7 @@ static void set_written(struct goal *g, struct node_claim *claim, bool is_attach
 			continue;
 		allocation_take(g, a, &row);
 		row.files_due = (struct rec_bool){};
+		row.has_open_gate = (struct rec_bool){row.attached_ms.set, row.attached_ms.set};
 		a->due &= ~DUE(STEP_FILES);
 		(void)allocation_put(g, a, &row);
 	}

@@ -75,7 +75,7 @@ step_fn step_files;
 /* Makes the step due if the allocation's row says that its files are out of date. */
 void files_write_soon(struct goal *g, struct allocation *a);
 /* At the row's first attach: has the files written after this goal. */
-void files_open_gate(struct goal *g, struct allocation *a, const struct alloc_row *row);
+void files_open_gate(struct goal *g, struct allocation *a, struct alloc_row *row);
 
 /* step_address.c: pools whose addresses come from a plugin */
 step_fn step_address;

@@ -57,11 +57,11 @@ static bool waits_for_dhcp(const struct goal *g, const struct alloc_row *row)
 		       peer_conn(peers, peer_role_of_manager(row->manager)));
 }
 
-/* The gate of an attached device may still be closed. The files of a command that netclaim-run has started are its own affair. */
+/* The files of a command that netclaim-run has started are its own affair. */
 static bool lacks_files(const struct statd *s, const struct alloc_row *row)
 {
-	return (row->files_due.v || row->attached_ms.set) && !row_is_unfinished(row) &&
-	       !row_is_of_command(s, row);
+	return (row->files_due.v || (row->attached_ms.set && !row->has_open_gate.v)) &&
+	       !row_is_unfinished(row) && !row_is_of_command(s, row);
 }
 
 /* A device that needs no attach can only be found unfit for its pool's filter. */

@@ -71,7 +71,8 @@ def test_addresses(at):
     assert generation == 3 and "ips" not in device["networkData"]
 
 
-def test_gate_opens_with_the_first_attach(at):
+@pytest.mark.parametrize("is_interrupted", [False, True])
+def test_gate_opens_with_the_first_attach(at, is_interrupted):
     def gate():
         (spec,) = at.netclaim.cdi_dir.glob("*.json")
         _, mount = json.loads(spec.read_text())["devices"][0]["containerEdits"]["mounts"]
@@ -79,7 +80,12 @@ def test_gate_opens_with_the_first_attach(at):
 
     at.prepared(at.claim("c1", [result("dummy0")]))
     assert gate() == "netclaim has not attached the device/tag"
+    if is_interrupted:
+        at.draplugind.stop()
     at.attach()
+    if is_interrupted:
+        at.restart_statd()
+        at.netclaim.start_draplugind()
     wait_for(lambda: gate() == "dummy0/tag", what="the open gate")
 
 
@@ -116,7 +122,7 @@ def test_without_draplugind(at, statd_ends):
 
 
 def test_draplugind_is_called_for_what_is_new(at):
-    """Once for a claim and connection, and not for a pod that another statd attaches again."""
+    """Once for a claim, and not for a pod that another statd attaches again."""
     claim = at.claim("c1", [result("dummy0"), result("dummy1", "other")])
     at.prepared(claim)
     at.draplugind.stop()
@@ -135,13 +141,12 @@ def test_draplugind_is_called_for_what_is_new(at):
     at.restart_statd()
     at.netclaim.wait_peer("netnsd", "connected")
     front = be_draplugind()
-    wait_for(lambda: len(told) == 2, what="the call that opens the gates")
     at.dummy.attached = NETWORK
     at.attach()
-    assert len(at.dummy.asked("device.attach")) == 2 and len(told) == 2
+    assert len(at.dummy.asked("device.attach")) == 2 and len(told) == 1
     at.dummy.attached = {**NETWORK, "ips": ["192.0.2.9/24"]}
     at.attach("sandbox-2")
-    assert told[2:] == [["192.0.2.9/24"]]
+    assert told[1:] == [["192.0.2.9/24"]]
     front.close()
 
 
