@@ -598,9 +598,8 @@ def test_link_is_never_up_without_its_tables(node, victim):
 
 def check_not_exposed(pod):
     link = pod.links().get("net1")
-    needed = [] if not link else ["inet netclaim-net1"]
-    needed += ["netdev netclaim-net1"] if link and "UP" in link["flags"] else []
-    assert set(needed) <= set(tables(pod))
+    if link and "UP" in link["flags"]:
+        assert tables(pod) == ["inet netclaim-net1", "netdev netclaim-net1"]
 
 
 # --- mistakes

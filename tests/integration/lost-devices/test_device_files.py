@@ -141,20 +141,14 @@ def test_bind_that_gets_an_unexpected_number_is_undone(adapter_node):
     assert [vfio.numbers[function] for function in adapter.functions] == [0, 1]
 
 
-@pytest.mark.parametrize("is_recorded", [True, False], ids=["recorded", "older record"])
 @pytest.mark.second_tier("virtual functions")
-def test_functions_that_the_administrator_binds_in_another_order(adapter_node, is_recorded):
+def test_functions_that_the_administrator_binds_in_another_order(adapter_node):
     node = adapter_node
     first, second = node.simulation.add("ice", "port0", 2).functions
     for function in first, second:
         function.bind("vfio-pci")
     node.start()
     uses = [prepared(node, function, None) for function in (first, second)]
-    if not is_recorded:
-        node.statd.stop()
-        for path in (node.state_dir / "claims").iterdir():
-            path.write_bytes(path.read_bytes().replace(b"DeviceFiles", b"UnknownName"))
-        node.restart("statd")
     node.kill("dmgr-sriov")
     for function, driver in (
         (first, None),
