@@ -487,7 +487,7 @@ same for all adapters below the parent.
 dmgr-macvlan runs as root with CAP_NET_ADMIN only, no new privileges and a system call filter. It
 reads sysfs and opens no file for writing.
 
-A child isolates pods less well than a VF does. Unless its pool has _antiSpoofing_, a pod with
+A child isolates pods less well than a VF does. Without _antiSpoofing_, see *netclaim*(5), a pod with
 CAP_NET_RAW can send frames with any source address. It can also send any VLAN tag, unless its child
 is a VLAN interface.
 
@@ -496,7 +496,7 @@ children of the parent. Such a pod can also remove its bandwidth limit, and crea
 the parent.
 
 On a bridge, a pod with CAP_NET_RAW can receive the frames of another host, by sending frames with
-the MAC address of that host. _antiSpoofing_ in the pool prevents this, unless the
+the MAC address of that host. _antiSpoofing_ prevents this by default, unless the
 pod bypasses the filter with an AF_XDP socket or CAP_NET_ADMIN.
 
 With _hostAccess_, pods can send packets to the node, as other hosts in their network can. These

@@ -404,12 +404,13 @@ _egress_ (list of up to 256)
 	allows none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
 
 _antiSpoofing_ (boolean)
-	With _true_, a device sends only from its own MAC and IP addresses, and sends no router advertisements
-	or DHCP offers. The default is _false_.
+	Whether a device sends only from its own MAC and IP addresses, and sends no router advertisements or
+	DHCP offers. By default that holds for each pod without NET\_ADMIN, where it is possible. With _true_ it
+	holds for all pods, and a device without it is refused.
 
 _macSpoofCheck_ (boolean)
-	With _true_, a device sends only from its own MAC address, but with any IP address. The default is
-	_false_.
+	With _true_, the frames that _antiSpoofing_ does not check, such as those of a virtual machine, must
+	have the device's MAC address. The default is _false_.
 
 _watch_ (boolean)
 	With _false_, the node does not check running pods again and again. It then notices no silent router, no
@@ -642,16 +643,17 @@ _egress_ (list of up to 256)
 	allows none. By default all are allowed. A claim can only narrow them. See *Packet filters*.
 
 _antiSpoofing_ (boolean)
-	With _true_, a device sends only from its own MAC and IP addresses, and sends no router advertisements
-	or DHCP offers. The default is _false_.
+	Whether a device sends only from its own MAC and IP addresses, and sends no router advertisements or
+	DHCP offers. By default that holds for each pod without NET\_ADMIN, where it is possible. With _true_ it
+	holds for all pods, and a device without it is refused.
 
 	See *Anti-spoofing*.
 
 _macSpoofCheck_ (boolean)
-	With _true_, a device sends only from its own MAC address, but with any IP address. The default is
-	_false_.
+	With _true_, the frames that _antiSpoofing_ does not check, such as those of a virtual machine, must
+	have the device's MAC address. The default is _false_.
 
-	Unlike _antiSpoofing_, which includes this check, it lets a virtual machine behind a bridge in the pod
+	Unlike _antiSpoofing: true_, which includes this check, it lets a virtual machine behind a bridge in the pod
 	use that MAC address. It has the same requirements and limits.
 
 _watch_ (boolean)
@@ -2078,21 +2080,25 @@ The list _ingress_ also applies to packets for the device's addresses that arriv
 because Linux accepts such packets. A SLAAC address that the device gets after the pod's start is filtered only on the
 device itself.
 
-The filter consists of nftables tables in the pod, named _netclaim-INTERFACE_; *nft list ruleset* in the pod's namespace
+The filter consists of nftables tables in the pod, named _netclaim-INTERFACE_ and _netclaim-packet-sockets-INTERFACE_; *nft list ruleset* in the pod's namespace
 shows them. The chain _digest-..._ identifies a table's rules, and sees no packet. The tables are set before the interface comes up. If they cannot be set, the pod does not start. The node needs the
 modules _nf\_tables_ and _nft\_ct_, which the kernel loads by itself. A filter turns on connection tracking in the pod.
 The connections of eth0 are then tracked too, but not filtered, and the node's _nf\_conntrack\_max_ limits their number.
 
 A filter is refused with VFIO, RDMA, a receive queue, an ipvlan in mode _l3s_, and _attach: multus_. A pod can bypass
-a filter with NET\_ADMIN or a packet socket. *statctl traffic* reports a pod that has removed its filter or renamed
+a filter with NET\_ADMIN or an AF\_XDP socket. *statctl traffic* reports a pod that has removed its filter or renamed
 its interface. netclaim sets a removed filter again, see *Restoring*.
 *statctl traffic -o json* and the metrics count the drops of
 ingress, egress, anti-spoofing and the bandwidth limit separately. The drops of a bond are the sum over its members.
 
+_egress_ also holds for the frames of a packet socket, which belong to no connection. Such a frame passes if it is ARP, neighbor discovery,
+a multicast report or a DHCP request, or an IP packet that a rule allows. Frames of other protocols are dropped. That needs Linux 5.16 and
+Ethernet. Without them the pod starts, and *statctl explain* says what it lacks.
+
 A filter does not see the frames that a bridge in the pod forwards. If a device of the type _bridge_ has _ingress_,
-_egress_ or _antiSpoofing_, netclaim therefore drops all such frames, even after the pod has renamed the interface.
+_egress_ or _antiSpoofing: true_, netclaim therefore drops all such frames, even after the pod has renamed the interface.
 *statctl diagnose* and *statctl traffic* report that, and the counter _bridged_ counts the frames. The node's kernel needs
-_CONFIG\_NF\_TABLES\_BRIDGE_ for this. With other types, such frames bypass _ingress_ and _egress_.
+_CONFIG\_NF\_TABLES\_BRIDGE_ for this. With other types, such frames bypass _ingress_, and _egress_ treats them like those of a packet socket.
 
 ## Changes of a packet filter
 
@@ -2121,16 +2127,17 @@ a filter.
 
 ## Anti-spoofing
 
-With _antiSpoofing: true_ in a network or pool, a device may send only from these addresses:
+With _antiSpoofing_, a device may send only from these addresses:
 
 - its own MAC address, or the MAC address of a member of its bond;
-- the IP addresses that netclaim has given to the device, or to the pod's other devices of the same network;
+- the IP addresses that netclaim has given to the device, or to the pod's other devices of the same network or parent and the same VLAN;
+- those of the pod's other devices in the same subnet, unless a claim has chosen them;
 - the destinations of its _neighbors_ that have _proxy: true_;
 - its link-local address and its SLAAC addresses.
 
 The same check applies to the addresses inside ARP and neighbor discovery. The pod therefore cannot be a router, and cannot
 use addresses that it adds itself. It also cannot use IPv6 addresses that appear later and are temporary or made by
-_addrGenMode: random_. A pod with two networks in one subnet needs _sourceRouting_.
+_addrGenMode: random_.
 
 The following packets are dropped, whatever their source is:
 
@@ -2138,10 +2145,21 @@ The following packets are dropped, whatever their source is:
 - frames with a VLAN tag, LLC, MPLS, RARP, pause frames and 802.1X, and LACP unless a bond sends it;
 - UDP with IPv4 options, and IPv6 with routing headers, destination options or AH.
 
-Anti-spoofing needs Linux 5.16 and Ethernet. It is refused for the same devices as a packet filter. A pod can bypass it with
+Anti-spoofing needs Linux 5.16 and Ethernet. _antiSpoofing: true_ is refused for the same devices as a packet filter. A pod can bypass it with
 NET\_ADMIN, or with NET\_RAW and an AF\_XDP socket.
 
-A bond has _antiSpoofing_ if the network of any member has it. When a member is repaired, it is up for a moment before the
+If a network or pool does not set _antiSpoofing_, its devices have the _default guard_. That also passes the addresses of _eth0_, and the frames
+that a bridge in the pod forwards. Where it is not possible, the pod starts without it, and *statctl explain* says why. These are exempt from it:
+
+- a pod with a container or init container that is privileged or has NET\_ADMIN. statd reads the pod when it prepares the claim. With
+  *--claims-dir*, the Pod is in the claim's file _NAMESPACE\_CLAIM.yaml_, in _NAMESPACE\_POD.yaml_, or in a file without an underscore in its name.
+  A pod that is not found has no capability;
+- the commands of *netclaim-run*(1);
+- an interface that forwards packets or has proxy ARP;
+- an interface to which its network, pool or class gives _plain_ or random IPv6 addresses: _use\_tempaddr_, _stable\_secret_ or _addrGenMode: random_, while
+  it forms addresses from router advertisements. If its claim asks for such addresses, a pod with the guard does not start.
+
+A bond has _antiSpoofing: true_ if the network of any member has it. Its first member decides whether it has the default guard. When a member is repaired, it is up for a moment before the
 check covers it.
 
 ## Adapter

@@ -189,3 +189,9 @@ def host():
         made.install_files()
         made.boot()
         yield made
+
+
+@pytest.fixture
+def net_admin(monkeypatch):
+    """All pods of the test have NET_ADMIN, and so no guard against spoofing."""
+    monkeypatch.setattr("netclaim.Netclaim.grants_net_admin", True)

@@ -129,6 +129,8 @@ PARTS_OF(learnt_fields){
 	PARAMETER_PART(NULL,
 		REC_BOOL(struct learnt, needs_default, "needsDefault", REC_OPTIONAL,
 			"the link is a command's, and gets a default route unless defaultRoute is None")),
+	PARAMETER_PART(NULL, REC_BOOL(struct learnt, has_net_admin, "netAdmin", REC_OPTIONAL,
+				     "a container of the pod has NET_ADMIN")),
 };
 REC_DESC(rec_learnt, struct learnt, "learnt", learnt_fields, NULL,
 	"what statd has added to the parameters");

@@ -232,6 +232,7 @@ struct learnt {
 	struct rec_bool is_withheld; /* the link is to be without the address: statd/upkeep/leases.h */
 	struct rec_bool has_plain_id; /* the client identifier is the MAC address alone */
 	struct rec_bool returns; /* the same client is expected back; unset: unknown */
+	struct rec_bool has_net_admin; /* a container of the pod has it; unset: the pod was not read */
 	/* of the device's pool */
 	char *resource_name; /* unless Multus attaches it */
 	struct rec_int memlock;

@@ -283,6 +283,9 @@ struct alloc_row {
 		lease_end_ms; /* of that lease, by now_ms(); unset: only the wall clock's end is known */
 	struct link_place *link;   /* of the device's own link in the sandbox; NULL: none */
 	struct row_filter *filter; /* NULL: it has none */
+	struct rec_bool
+		is_guarded; /* guard_wanted() in statd/plan/claim_guard.h; it outlasts the pool */
+	char *unguarded; /* why the kernel has refused the default guard, or egress for packet sockets; or NULL */
 	struct file_numbers files; /* statd/allocations/given_files.h */
 	/* for statd/plan/claim_follow.h */
 	struct address_result *

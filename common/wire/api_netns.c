@@ -77,18 +77,20 @@ static RECORD(rec_filter, struct netns_filter, "filter", NULL,
 static RECORD(rec_guard, struct netns_guard, "guard", NULL, "what a link or a bond may send",
 	REC_INT(struct netns_guard, ifindex, "ifIndex", REC_OPTIONAL, 1, INT32_MAX,
 		"of the link; unset: it is found by its name"),
-	REC_BOOL(struct netns_guard, is_new, "new", REC_OPTIONAL,
-		"the link has just entered the pod, so the table is written in any case"),
 	REC_BOOL(struct netns_guard, anti_spoofing, "antiSpoofing", REC_OPTIONAL,
 		"it sends only from its own addresses"),
+	REC_BOOL(struct netns_guard, is_default, "default", REC_OPTIONAL,
+		"antiSpoofing also passes the addresses of eth0, and the frames of a bridge in the pod"),
 	REC_STRLIST(struct netns_guard, addresses, "addresses", REC_OPTIONAL, NETNS_MAX_SOURCES,
 		NULL, "its own, beside its link-local and SLAAC addresses"),
+	REC_STR(struct netns_guard, guest_mac, "guestMAC", REC_OPTIONAL, 0, check_mac,
+		"one more of its own, which the link may have given to a guest"),
 	REC_BOOL(struct netns_guard, autoconf, "autoconf", REC_OPTIONAL,
 		"it may get addresses in the prefixes that routers advertise"),
 	REC_INT(struct netns_guard, bits_per_s, "bandwidth", REC_OPTIONAL, 8, MAX_ANY_INT,
 		"bits per second; unset: no limit"),
 	REC_STR(struct netns_guard, only_mac, "onlyMAC", REC_OPTIONAL, 0, check_mac,
-		"antiSpoofing checks nothing but that a frame has this source"));
+		"the source of the frames that antiSpoofing does not examine"));
 
 static RECORD(rec_fence, struct netns_fence, "fence", NULL,
 	"what keeps a pod from being a router",
@@ -101,6 +103,7 @@ static RECORD(rec_fence, struct netns_fence, "fence", NULL,
 static const char *const pod_table_kind_names[] = {[POD_TABLE_BRIDGED] = "bridged",
 	[POD_TABLE_FILTER] = "filter",
 	[POD_TABLE_GUARD] = "guard",
+	[POD_TABLE_FRAMES] = "frames",
 	[POD_TABLE_ANSWERS] = "answers",
 	[POD_TABLE_FENCE] = "fence",
 	NULL};
@@ -108,7 +111,8 @@ static const char *const pod_table_kind_names[] = {[POD_TABLE_BRIDGED] = "bridge
 [[nodiscard]] static int check_pod_table(const void *rec, struct err *err)
 {
 	const struct pod_table *t = rec;
-	const void *const members[] = {t->bridged, t->filter, t->guard, t->answers, t->fence};
+	const void *const members[] = {
+		t->bridged, t->filter, t->guard, t->frames, t->answers, t->fence};
 
 	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)
 		if (members[kind] && kind != t->kind.v)
@@ -131,9 +135,12 @@ RECORD(rec_pod_table, struct pod_table, "table", check_pod_table,
 		"whose name the table has; answers and fence are for the whole pod"),
 	REC_BOOL(struct pod_table, is_kept, "kept", REC_OPTIONAL,
 		"its rules are unknown, and stay as they are"),
+	REC_BOOL(struct pod_table, is_new, "new", REC_OPTIONAL,
+		"the link has just entered the pod, so the table is written in any case"),
 	RULES(bridged, struct netns_bridged, rec_bridged),
 	RULES(filter, struct netns_filter, rec_filter),
 	RULES(guard, struct netns_guard, rec_guard),
+	RULES(frames, struct netns_filter, rec_filter),
 	RULES(answers, struct udp_answers, rec_udp_answers),
 	RULES(fence, struct netns_fence, rec_fence));
 

@@ -46,13 +46,14 @@ struct netns_filter {
 /* That of a bond includes the members. */
 struct netns_guard {
 	struct rec_int ifindex; /* unset: the link is found by its name */
-	struct rec_bool
-		is_new; /* the kernel may have removed the chains with an earlier link */
 	struct rec_bool anti_spoofing;
+	/* It also passes the addresses of eth0, and the frames that a bridge in the pod forwards. */
+	struct rec_bool is_default;
 	struct strlist addresses; /* beside the link's link-local and SLAAC addresses */
+	char *guest_mac; /* one more of its own: the link may have given it to a guest; or NULL */
 	struct rec_bool autoconf;
 	struct rec_int bits_per_s;
-	char *only_mac; /* anti_spoofing checks only this source; or NULL */
+	char *only_mac; /* the source of the frames that anti_spoofing does not examine; NULL: any */
 };
 struct netns_fence {
 	struct strlist not_forwarding, not_for_eth0; /* links */
@@ -63,6 +64,7 @@ enum pod_table_kind {
 	POD_TABLE_BRIDGED,
 	POD_TABLE_FILTER,
 	POD_TABLE_GUARD,
+	POD_TABLE_FRAMES,
 	POD_TABLE_ANSWERS,
 	POD_TABLE_FENCE,
 	POD_TABLE_MAX
@@ -72,9 +74,12 @@ struct pod_table {
 	struct REC_ENUM_OF(enum pod_table_kind) kind;
 	char *link;
 	struct rec_bool is_kept; /* its rules are unknown, and stay as they are */
+	struct rec_bool
+		is_new; /* the kernel may have removed its chains with an earlier link */
 	struct netns_bridged *bridged;
 	struct netns_filter *filter;
 	struct netns_guard *guard;
+	struct netns_filter *frames;
 	struct udp_answers *answers;
 	struct netns_fence *fence;
 };
@@ -85,7 +90,7 @@ struct pod_tables {
 };
 static inline bool pod_table_has_rules(const struct pod_table *t)
 {
-	return t->bridged || t->filter || t->guard || t->answers || t->fence;
+	return t->bridged || t->filter || t->guard || t->frames || t->answers || t->fence;
 }
 
 struct netns_apply {

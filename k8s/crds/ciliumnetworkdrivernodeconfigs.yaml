@@ -837,8 +837,9 @@ spec:
                         The default is `false`.
                       type: boolean
                     antiSpoofing:
-                      description: With `true`, a device sends only from its own MAC and IP addresses, and sends
-                        no router advertisements or DHCP offers. The default is `false`.
+                      description: Whether a device sends only from its own MAC and IP addresses, and sends no router
+                        advertisements or DHCP offers. By default that holds for each pod without NET_ADMIN, where
+                        it is possible. With `true` it holds for all pods, and a device without it is refused.
                       type: boolean
                     conflictDetection:
                       description: Whether netclaim asks other hosts for an address before a pod gets it. By default
@@ -1063,8 +1064,8 @@ spec:
                               description: A VLAN or a range.
                               x-kubernetes-int-or-string: true
                     macSpoofCheck:
-                      description: With `true`, a device sends only from its own MAC address, but with any IP address.
-                        The default is `false`.
+                      description: With `true`, the frames that `antiSpoofing` does not check, such as those of
+                        a virtual machine, must have the device's MAC address. The default is `false`.
                       type: boolean
                     memlockLimit:
                       description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: `unlimited`,
@@ -1277,8 +1278,9 @@ spec:
                         - vfio-pci
                       maxItems: 1
                     antiSpoofing:
-                      description: With `true`, a device sends only from its own MAC and IP addresses, and sends
-                        no router advertisements or DHCP offers. The default is `false`.
+                      description: Whether a device sends only from its own MAC and IP addresses, and sends no router
+                        advertisements or DHCP offers. By default that holds for each pod without NET_ADMIN, where
+                        it is possible. With `true` it holds for all pods, and a device without it is refused.
                       type: boolean
                     attach:
                       description: 'What moves the pool''s devices into the pod: `netclaim`, the default, or `multus`,
@@ -1520,8 +1522,8 @@ spec:
                               x-kubernetes-int-or-string: true
                       x-kubernetes-list-type: atomic
                     macSpoofCheck:
-                      description: With `true`, a device sends only from its own MAC address, but with any IP address.
-                        The default is `false`.
+                      description: With `true`, the frames that `antiSpoofing` does not check, such as those of
+                        a virtual machine, must have the device's MAC address. The default is `false`.
                       type: boolean
                     memlockLimit:
                       description: 'RLIMIT_MEMLOCK of the containers that have one of the devices: `unlimited`,

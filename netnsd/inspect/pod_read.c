@@ -38,7 +38,11 @@ static bool is_of_another_program(const void *ctx UNUSED, const struct link_info
 			return -1;
 		for (int cause = 0; cause < DROP_MAX; cause++)
 			if (nft.drops.v[cause].set)
-				to->drops->v[cause] = nft.drops.v[cause];
+				to->drops->v[cause] = (struct rec_int){
+					(int64_t)(((uint64_t)to->drops->v[cause].v +
+							  (uint64_t)nft.drops.v[cause].v) &
+						  INT64_MAX),
+					true};
 	}
 	return 0;
 }

@@ -271,6 +271,11 @@ static enum truth run_payload(struct machine *m, const struct nlattr *data)
 		return TRUTH_NO;
 	if (base > NFT_PAYLOAD_TRANSPORT_HEADER || at + size > sizeof(p->bytes))
 		return store(m, data, NFTA_PAYLOAD_DREG, NULL, NULL, size);
+	/* a connection without a port is none of a DHCP server, whose ports netclaim's guard drops */
+	if (m->chain->id.family == NFPROTO_NETDEV &&
+		str_has_prefix(m->chain->id.table, "netclaim-") && p->transport &&
+		at >= p->transport && at + size <= p->transport + 4u)
+		return store(m, data, NFTA_PAYLOAD_DREG, p->bytes + at, NULL, size);
 	return store(m, data, NFTA_PAYLOAD_DREG, p->bytes + at, p->known + at, size);
 }
 
@@ -324,7 +329,13 @@ static enum truth run_meta(struct machine *m, const struct nlattr *data)
 			m->chain->id.family == NFPROTO_NETDEV ? NFPROTO_NETDEV : p->family);
 	case NFT_META_L4PROTO:
 		return p->transport ? STORE(uint8_t, NFTA_META_DREG, p->protocol) : TRUTH_NO;
-	case NFT_META_MARK: return STORE(uint32_t, NFTA_META_DREG, 0);
+	case NFT_META_MARK:
+	case NFT_META_SECMARK: return STORE(uint32_t, NFTA_META_DREG, 0);
+	case NFT_META_RTCLASSID:
+		if (m->chain->id.family != NFPROTO_NETDEV)
+			return store_unknown(m, data, NFTA_META_DREG);
+		return p->transport && !p->is_inbound ? STORE(uint32_t, NFTA_META_DREG, 0)
+						      : TRUTH_NO;
 	case NFT_META_PKTTYPE:
 		return p->is_to_group ? store_unknown(m, data, NFTA_META_DREG)
 				      : STORE(uint8_t, NFTA_META_DREG, PACKET_HOST);

@@ -118,7 +118,7 @@ static void record_connections(struct nft *nft, const struct answer_family *f)
 
 static void end_with_mark(struct nft *nft, uint32_t mark)
 {
-	nft_set_mark(nft, mark);
+	nft_set_meta(nft, NFT_META_MARK, mark);
 	nft_verdict(nft, NF_ACCEPT, NULL);
 }
 
@@ -132,7 +132,7 @@ static void mark_answers(struct nft *nft, const struct answer_family *f)
 
 	protocol_rule(nft, STRAY, f, IPPROTO_TCP);
 	match_flow(nft, f, NFT_DESTINATION, &f->accepted);
-	nft_set_mark(nft, MARK_ANSWER);
+	nft_set_meta(nft, NFT_META_MARK, MARK_ANSWER);
 	match_flags(nft, TH_PUSH | TH_FIN, NFT_CMP_EQ, TH_PUSH);
 	nft_load_flow(nft, f->is_v6, NFT_DESTINATION, FLOW_WHOLE);
 	nft_remember_for(nft, &f->accepted, ACCEPTED_TIMEOUT_S);

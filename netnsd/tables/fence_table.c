@@ -20,28 +20,18 @@
 #define FORWARDED "forward"
 #define TO_ETH0   "to-eth0"
 
-struct eth0 {
-	bool exists;
-	struct ip_prefix addresses[2]; /* of IPv4 and IPv6; each may be none */
-};
-
 /* The cluster's network gives eth0 one address of each family, and the pod may add others. The kernel lists the oldest
  * address first in IPv4, and last in IPv6. Without Kubernetes, a claimed link can have the name. */
-[[nodiscard]] static int read_eth0(
-	const struct netns_fence *wanted, struct eth0 *ret, struct err *err)
+int eth0_read(struct nl *nl, struct eth0 *ret, struct err *err)
 {
 	cleanup_address_list struct address_list present = {};
 	cleanup_link_info struct link_info link = {};
-	cleanup_nl struct nl nl = {};
 
-	if (nl_init(&nl, -1, err) < 0)
-		return -1;
-	if (nl_link_get(&nl, POD_OWN_LINK, &link, err) < 0)
+	if (nl_link_get(nl, POD_OWN_LINK, &link, err) < 0)
 		return err->kind == ERR_NOT_FOUND ? 0 : -1;
-	if (link.numbers[LINK_GROUP] == LINK_GROUP_CLAIMED ||
-		strlist_has(&wanted->not_forwarding, POD_OWN_LINK))
+	if (link.numbers[LINK_GROUP] == LINK_GROUP_CLAIMED)
 		return 0;
-	if (nl_address_list_all(&nl, link.ifindex, &present, err) < 0)
+	if (nl_address_list_all(nl, link.ifindex, &present, err) < 0)
 		return -1;
 	ret->exists = true;
 	LIST_FOR_EACH (const struct link_address, a, &present) {
@@ -95,9 +85,11 @@ static void close_eth0(struct nft *nft, const struct strlist *links, const struc
 
 int fence_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 {
+	cleanup_nl struct nl nl = {};
 	struct eth0 eth0 = {};
 
-	if (read_eth0(t->fence, &eth0, err) < 0)
+	if (!strlist_has(&t->fence->not_forwarding, POD_OWN_LINK) &&
+		(nl_init(&nl, -1, err) < 0 || eth0_read(&nl, &eth0, err) < 0))
 		return -1;
 	nft_begin(nft, false);
 	stop_forwarding(nft, &t->fence->not_forwarding, eth0.exists);

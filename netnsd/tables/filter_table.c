@@ -16,10 +16,14 @@
  *
  * Connection tracking pairs no answer with a request to a multicast or broadcast address. So the senders
  * of such requests are kept in a set, and the protocol Discovery allows UDP to them.
+ *
+ * The frames of a packet socket pass neither hook. A table of the family netdev has the chains of egress again for them,
+ * without any state. It knows them by their lack of a route, which no socket can forge.
  */
 #include <netinet/in.h>
 #include <stddef.h>
 
+#include <linux/if_ether.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 
 #include "common/record/check.h"
@@ -142,7 +146,8 @@ static void match_transport(const struct chains *c, enum transport transport, bo
 static void allow(const struct chains *c, const char *chain, bool is_v6,
 	struct nft_spans *peers, enum transport transport, struct nft_spans *ports)
 {
-	if ((peers && peers->keys.n == 0) || (ports && ports->keys.n == 0))
+	if ((peers && peers->keys.n == 0) || (ports && ports->keys.n == 0) ||
+		(transport == TRANSPORT_DISCOVERY && !*c->seekers[is_v6].name))
 		return;
 	nft_rule(c->nft, chain);
 	if (ports)
@@ -327,6 +332,14 @@ static void record_seekers(struct chains *c)
 	}
 }
 
+static void add_filters(const struct chains *c)
+{
+	accept_control(c->nft, drop_cause_names[c->d->cause], c->d);
+	for (size_t i = 0; i < c->request->filters.n; i++)
+		if (rules_of(&c->request->filters.v[i], c->d)->v)
+			add_filter(c, &c->request->filters.v[i], i + 1);
+}
+
 static void add_direction(
 	struct nft *nft, const struct direction *d, const struct netns_filter *request)
 {
@@ -348,10 +361,7 @@ static void add_direction(
 	nft_add_counter(nft, d->cause);
 	nft_add_chain(nft, chain);
 	accept_known(nft, chain);
-	accept_control(nft, chain, d);
-	for (size_t i = 0; i < request->filters.n; i++)
-		if (rules_of(&request->filters.v[i], d)->v)
-			add_filter(&c, &request->filters.v[i], i + 1);
+	add_filters(&c);
 	nft_add_hook(nft, d->base_chain, d->hook, AFTER_CONNTRACK, NULL);
 	for (size_t i = 0; i < request->links.n; i++) {
 		nft_rule(nft, d->base_chain);
@@ -369,4 +379,73 @@ int filter_table_set(struct nft *nft, const struct pod_table *t, struct err *err
 		add_direction(nft, &directions[i], t->filter);
 	return nft_commit(
 		nft, "CONFIG_NF_TABLES_INET, and the module nft_ct" NFT_NEEDS_COUNTERS, err);
+}
+
+/* --- packet sockets ----------------------------------------------------------------------- */
+
+#define FRAMES          "frames"
+/* A bond drops a packet's route before its member gets it. The bond's hook sets this secmark instead, and the member's
+ * removes it. Unlike the mark, no socket can set it. */
+#define SECMARK_OF_BOND 0x6e636c6du
+
+static void accept_routed(struct nft *nft, const char *bond)
+{
+	if (bond) {
+		nft_rule(nft, FRAMES);
+		nft_match_link(nft, NFT_META_OIFNAME, NFT_CMP_NEQ, bond);
+		nft_match_meta(nft, NFT_META_SECMARK, NFT_CMP_EQ, SECMARK_OF_BOND);
+		nft_set_meta(nft, NFT_META_SECMARK, 0);
+		nft_verdict(nft, NF_ACCEPT, NULL);
+
+		nft_rule(nft, FRAMES);
+		nft_match_link(nft, NFT_META_OIFNAME, NFT_CMP_EQ, bond);
+		nft_match_meta(nft, NFT_META_RTCLASSID, NFT_CMP_NEQ, UINT32_MAX);
+		nft_set_meta(nft, NFT_META_SECMARK, SECMARK_OF_BOND);
+		nft_verdict(nft, NF_ACCEPT, NULL);
+	}
+	nft_rule(nft, FRAMES); /* without a route, the load ends the rule */
+	nft_match_meta(nft, NFT_META_RTCLASSID, NFT_CMP_NEQ, UINT32_MAX);
+	nft_verdict(nft, NF_ACCEPT, NULL);
+}
+
+/* The kernel finds the headers by the protocol that the socket names, which need not be the frame's. */
+static void pass_type(struct nft *nft, unsigned type, const char *chain)
+{
+	nft_rule(nft, FRAMES);
+	nft_load_payload(nft, NFT_PAYLOAD_LL_HEADER, offsetof(struct ethhdr, h_proto), 2);
+	nft_compare_number(nft, NFT_CMP_EQ, type, 2);
+	if (chain)
+		nft_match_family(nft, type == ETH_P_IPV6);
+	nft_verdict(nft, chain ? NFT_GOTO : NF_ACCEPT, chain);
+}
+
+int frames_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
+{
+	const struct chains c = {.nft = nft, .d = &directions[1], .request = t->frames};
+	const struct strlist *links = &t->frames->links;
+	const char *chain = drop_cause_names[DROP_EGRESS];
+	cleanup_link_info struct link_info link = {};
+	cleanup_nl struct nl nl = {};
+	uint8_t mac[LINK_MAC_SIZE / 3];
+
+	if (nl_init(&nl, -1, err) < 0 || nl_link_get(&nl, t->link, &link, err) < 0)
+		return -1;
+	if (nl_parse_mac(link.mac, mac) != ETH_ALEN)
+		return err_set(err, ERR_INVALID, "%s is no Ethernet interface", link.name);
+	nft_begin(nft, false);
+	nft_add_counter(nft, DROP_EGRESS);
+	nft_add_chain(nft, chain);
+	add_filters(&c);
+	nft_add_hook(nft, FRAMES, NF_NETDEV_EGRESS, -1, links);
+	accept_routed(nft, links->n > 1 ? links->v[0] : NULL);
+	pass_type(nft, ETH_P_IP, chain);
+	pass_type(nft, ETH_P_IPV6, chain);
+	pass_type(nft, ETH_P_ARP, NULL);
+	if (links->n > 1)
+		pass_type(nft, ETH_P_SLOW, NULL);
+	nft_rule(nft, FRAMES);
+	nft_drop(nft, DROP_EGRESS);
+	return nft_commit(nft,
+		"Linux 5.16 with CONFIG_NETFILTER_EGRESS, CONFIG_NF_TABLES_NETDEV and CONFIG_IP_ROUTE_CLASSID, and for a bond CONFIG_NETWORK_SECMARK",
+		err);
 }

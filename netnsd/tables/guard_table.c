@@ -5,14 +5,15 @@
  *
  * A packet socket chooses the protocol and the header offsets that the kernel assumes for its frame. So
  * the rules read the frame's own bytes, at fixed offsets from its start. A load beyond the frame ends
- * a rule, so rules accept what is known to be harmless, and each chain drops at its end.
+ * a rule, so rules accept what is known to be harmless, and each chain ends in `others`, which drops.
  *
- *	sources ─┬─▶ arp-sender
- *	         ├─▶ ipv4-sender
- *	         └─▶ ipv6 ─▶ ipv6-own
+ *	sources ─┬─▶ arp-sender ──────────┬─▶ others
+ *	         ├─▶ ipv4-sender ─────────┤
+ *	         └─▶ ipv6 ◀─▶ ipv6-own ───┘
  */
 #include <linux/if_addr.h>
 #include <linux/if_link.h>
+#include <linux/if_packet.h>
 #include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -46,6 +47,10 @@ enum { MLD_QUERY = 130, MLD_REPORT, MLD_DONE, ND_RS, ND_NS = 135, ND_NA, MLD2_RE
 enum { ICMP4_REDIRECT = 5, ICMP4_ROUTER_ADVERTISEMENT = 9 };
 enum { DHCP_SERVER = 67, DHCP_CLIENT, DHCP6_CLIENT = 546 };
 
+#define SOURCES "sources"
+#define OTHERS  "others"
+
+#define IPV4_WITHOUT_OPTIONS 0x45 /* the first byte of the header */
 #define ID_SIZE 8 /* of an interface identifier, the second half of an IPv6 address */
 
 static const uint8_t unspecified[16];
@@ -85,8 +90,7 @@ static void add_address(struct own *own, const struct ip_prefix *ip, bool autoco
 	uint8_t mac[LINK_MAC_SIZE / 3];
 
 	if (nl_parse_mac(link->mac, mac) != ETH_ALEN)
-		return err_set(err, ERR_INVALID, "antiSpoofing: %s is no Ethernet interface",
-			link->name);
+		return err_set(err, ERR_INVALID, "%s is no Ethernet interface", link->name);
 	add_once(&own->macs, mac, ETH_ALEN);
 	if (strcmp(link->kind, "ipvlan") != 0) /* that address would be its parent's */
 		add_address(own,
@@ -127,6 +131,8 @@ static bool is_generated(const struct link_info *link, const struct address_list
 	struct err *err)
 {
 	cleanup_address_list struct address_list present = {};
+	uint8_t mac[LINK_MAC_SIZE / 3];
+	struct eth0 eth0 = {};
 	struct ip_prefix ip;
 
 	LIST_FOR_EACH (const struct link_info, each, links)
@@ -141,6 +147,13 @@ static bool is_generated(const struct link_info *link, const struct address_list
 	for (size_t i = 0; i < r->addresses.n; i++)
 		if (ip_prefix_parse(r->addresses.v[i], &ip))
 			add_address(ret, &ip, false);
+	if (r->guest_mac && nl_parse_mac(r->guest_mac, mac) == ETH_ALEN)
+		add_once(&ret->macs, mac, ETH_ALEN);
+	if (r->is_default.v && eth0_read(nl, &eth0, err) < 0)
+		return -1;
+	ARRAY_FOR_EACH (const struct ip_prefix, address, eth0.addresses, 2)
+		if (address->bits)
+			add_address(ret, address, false);
 	return 0;
 }
 
@@ -208,7 +221,7 @@ static void accept_frame(struct guard *g)
 static void end_chain(struct guard *g, const char *chain)
 {
 	rule(g, chain);
-	nft_drop(g->nft, DROP_SPOOFING);
+	nft_verdict(g->nft, NFT_GOTO, OTHERS);
 }
 
 /* --- ARP and IPv4 ------------------------------------------------------------------------- */
@@ -235,7 +248,7 @@ static void add_arp(struct guard *g, const char *chain)
 static void add_ipv4(struct guard *g, const char *chain)
 {
 	static const uint8_t fragment_offset[] = {0x1f, 0xff};
-	const unsigned without_options = 0x45, with_most_options = 0x4f;
+	const unsigned without_options = IPV4_WITHOUT_OPTIONS, with_most_options = 0x4f;
 
 	nft_add_chain(g->nft, chain);
 	rule(g, chain);
@@ -392,7 +405,42 @@ static void add_ipv6(struct guard *g, const char *chain)
 
 /* --- frames ------------------------------------------------------------------------------- */
 
-static void add_sources(struct guard *g, struct own *own, const struct strlist *links)
+/* Most frames end at one of these rules, which need no set. The later rules would accept them, too. */
+static void accept_common(
+	struct guard *g, const struct own *own, const struct strlist *addresses)
+{
+	bool has_family[2] = {};
+
+	for (size_t i = 0; i < addresses->n; i++) {
+		const struct ip_prefix ip = ip_prefix_from(addresses->v[i]);
+		const bool is_v6 = ip_prefix_is_v6(&ip);
+		const unsigned type = is_v6 ? ETH_P_IPV6 : ETH_P_IP;
+		uint8_t head[] = {
+			[ETH_ALEN] = (uint8_t)(type >> 8), (uint8_t)type, IPV4_WITHOUT_OPTIONS};
+
+		if (!ip.bits || has_family[is_v6])
+			continue;
+		has_family[is_v6] = true;
+		memcpy(head, own->macs.data, ETH_ALEN);
+		for (int is_tcp = 0; is_tcp <= is_v6; is_tcp++) {
+			rule(g, SOURCES);
+			match_bytes(g, FRAME_SOURCE, head, sizeof(head) - is_v6);
+			if (is_v6) {
+				match(g, V6_NEXT, 1, NFT_CMP_EQ,
+					is_tcp ? IPPROTO_TCP : IPPROTO_UDP);
+				match(g, V6_DATA + 2, 2, NFT_CMP_NEQ, DHCP6_CLIENT);
+			} else {
+				match(g, V4_PROTOCOL, 1, NFT_CMP_NEQ, IPPROTO_ICMP);
+				match(g, V4_DATA, 2, NFT_CMP_NEQ, DHCP_SERVER);
+				match(g, V4_DATA + 2, 2, NFT_CMP_NEQ, DHCP_CLIENT);
+			}
+			match_bytes(g, is_v6 ? V6_SOURCE : V4_SOURCE, ip.bytes, ip.bits / 8);
+			accept_frame(g);
+		}
+	}
+}
+
+static void add_sources(struct guard *g, struct own *own, const struct strlist *addresses)
 {
 	static const struct {
 		unsigned type;
@@ -404,14 +452,13 @@ static void add_sources(struct guard *g, struct own *own, const struct strlist *
 	static const unsigned forbidden[] = {ETH_P_8021Q, ETH_P_8021AD, ETH_P_QINQ1, ETH_P_RARP,
 		ETH_P_MPLS_UC, ETH_P_MPLS_MC, ETH_P_PAUSE, ETH_P_SLOW, ETH_P_PAE};
 	static const uint8_t slow_protocols[ETH_ALEN] = {0x01, 0x80, 0xc2, 0, 0, 2};
-	const char *chain = "sources";
+	const char *chain = SOURCES;
 
-	nft_add_counter(g->nft, DROP_SPOOFING);
+	accept_common(g, own, addresses);
 	g->macs = add_set(g, NFT_KEY_MAC, ETH_ALEN, &own->macs);
 	g->ipv4 = add_set(g, NFT_KEY_IPV4, 4, &own->ipv4);
 	g->ipv6 = add_set(g, NFT_KEY_IPV6, 16, &own->ipv6);
 	g->ids = add_set(g, NFT_KEY_BYTES, ID_SIZE, &own->ids);
-	nft_add_hook(g->nft, chain, NF_NETDEV_EGRESS, 0, links);
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
 		parts[i].add(g, parts[i].chain);
 		rule(g, chain);
@@ -431,21 +478,30 @@ static void add_sources(struct guard *g, struct own *own, const struct strlist *
 		match(g, FRAME_TYPE, 2, NFT_CMP_EQ, ETH_P_SLOW);
 		accept_frame(g);
 	}
-	end_chain(g, chain);
 }
 
-static void add_only_mac(struct guard *g, const char *mac, const struct strlist *links)
+/*
+ * A frame of the pod's own has the type PACKET_HOST, which no socket can change. One that a bridge forwards keeps the type
+ * of its arrival. Only NET_ADMIN can create a bridge, as KubeVirt's agent does for a pod that lacks it.
+ */
+static void add_others(struct guard *g, const struct netns_guard *r)
 {
-	uint8_t bytes[LINK_MAC_SIZE / 3] = {};
-	const char *chain = "sources";
+	uint8_t mac[LINK_MAC_SIZE / 3] = {};
 
-	(void)nl_parse_mac(mac, bytes);
 	nft_add_counter(g->nft, DROP_SPOOFING);
-	nft_add_hook(g->nft, chain, NF_NETDEV_EGRESS, 0, links);
-	rule(g, chain);
-	match_bytes(g, FRAME_SOURCE, bytes, ETH_ALEN);
-	accept_frame(g);
-	end_chain(g, chain);
+	nft_add_chain(g->nft, OTHERS);
+	if (r->is_default.v || !r->anti_spoofing.v) {
+		rule(g, OTHERS);
+		if (r->anti_spoofing.v) {
+			nft_load_meta(g->nft, NFT_META_PKTTYPE);
+			nft_compare_number(g->nft, NFT_CMP_NEQ, PACKET_HOST, 1);
+		}
+		if (r->only_mac && nl_parse_mac(r->only_mac, mac))
+			match_bytes(g, FRAME_SOURCE, mac, ETH_ALEN);
+		accept_frame(g);
+	}
+	rule(g, OTHERS);
+	nft_drop(g->nft, DROP_SPOOFING);
 }
 
 /* --- bandwidth ---------------------------------------------------------------------------- */
@@ -510,18 +566,19 @@ int guard_table_set(struct nft *nft, const struct pod_table *t, struct err *err)
 		(r->ifindex.set ? nl_link_get_by_index(&nl, (int)r->ifindex.v, &link, err)
 				: nl_link_get(&nl, t->link, &link, err)) < 0 ||
 		nl_link_find_all(&nl, is_link_or_member, &link, &links, err) < 0 ||
-		(r->anti_spoofing.v && !r->only_mac &&
-			read_own(&nl, r, &link, &links, &own, err) < 0))
+		(r->anti_spoofing.v && read_own(&nl, r, &link, &links, &own, err) < 0))
 		return -1;
 	LIST_FOR_EACH (const struct link_info, each, &links)
 		strlist_add(&names, each->name);
 	g.is_bond = strcmp(link.kind, LINK_KIND_BOND) == 0;
-	nft->must_write = r->is_new.v;
 	nft_begin(nft, false);
-	if (r->anti_spoofing.v && r->only_mac)
-		add_only_mac(&g, r->only_mac, &names);
-	else if (r->anti_spoofing.v)
-		add_sources(&g, &own, &names);
+	if (r->anti_spoofing.v || r->only_mac) {
+		add_others(&g, r);
+		nft_add_hook(nft, SOURCES, NF_NETDEV_EGRESS, 0, &names);
+		if (r->anti_spoofing.v)
+			add_sources(&g, &own, &r->addresses);
+		end_chain(&g, SOURCES);
+	}
 	if (r->bits_per_s.set)
 		add_bandwidth(nft, &link, (uint64_t)r->bits_per_s.v, &names);
 	return nft_commit(nft,

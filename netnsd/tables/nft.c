@@ -22,6 +22,7 @@
 #include <libnftnl/rule.h>
 #include <libnftnl/set.h>
 #include <libnftnl/table.h>
+#include <linux/if_ether.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
 #include <net/if.h>
@@ -678,8 +679,13 @@ void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, ui
 
 void nft_match_family(struct nft *nft, bool is_v6)
 {
-	nft_load_meta(nft, NFT_META_NFPROTO);
-	nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, 1);
+	if (nft->family == NFPROTO_NETDEV) {
+		nft_load_meta(nft, NFT_META_PROTOCOL);
+		nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? ETH_P_IPV6 : ETH_P_IP, 2);
+	} else {
+		nft_load_meta(nft, NFT_META_NFPROTO);
+		nft_compare_number(nft, NFT_CMP_EQ, is_v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, 1);
+	}
 }
 
 void nft_match_protocol(struct nft *nft, unsigned protocol)
@@ -782,13 +788,13 @@ void nft_drop(struct nft *nft, enum drop_cause cause)
 	nft_verdict(nft, NF_DROP, NULL);
 }
 
-void nft_set_mark(struct nft *nft, uint32_t mark)
+void nft_set_meta(struct nft *nft, enum nft_meta_keys key, uint32_t value)
 {
 	struct nftnl_expr *e = add_expression(nft, "immediate");
 
 	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DREG, NFT_REG_1);
-	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DATA, mark);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_IMM_DATA, value);
 	e = add_expression(nft, "meta");
-	nftnl_expr_set_u32(e, NFTNL_EXPR_META_KEY, NFT_META_MARK);
+	nftnl_expr_set_u32(e, NFTNL_EXPR_META_KEY, key);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_META_SREG, NFT_REG_1);
 }

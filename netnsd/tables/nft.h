@@ -141,7 +141,7 @@ void nft_remember_for(struct nft *nft, const struct nft_set *set, unsigned timeo
 void nft_forget(struct nft *nft, const struct nft_set *set);
 /* Changes the packet's source address, and its checksums. */
 void nft_set_source(struct nft *nft, const struct ip_prefix *address);
-void nft_set_mark(struct nft *nft, uint32_t mark);
+void nft_set_meta(struct nft *nft, enum nft_meta_keys key, uint32_t value);
 
 /* Each of these ends the rule. verdict: NF_ACCEPT, NFT_CONTINUE or NFT_RETURN, or NFT_JUMP or NFT_GOTO with a chain. */
 void nft_verdict(struct nft *nft, int verdict, const char *chain);

@@ -33,6 +33,17 @@ static bool switch_is_as_strict(const json_t *older, const json_t *newer)
 	return json_is_true(older) || json_is_false(newer);
 }
 
+/* antiSpoofing without a value is between the two. */
+static int guard_level(const json_t *value)
+{
+	return json_is_true(value) - json_is_false(value);
+}
+
+static bool guard_is_as_strict(const json_t *older, const json_t *newer)
+{
+	return guard_level(older) >= guard_level(newer);
+}
+
 /* Whether an entry may allow what a claim cannot do by default: statd/plan/claim_final.h. */
 static bool may_grant(const json_t *limits)
 {
@@ -66,7 +77,7 @@ static const struct protection {
 	{"egress", rules_are_as_strict, false},
 	{"ingress", rules_are_as_strict, true},
 	{"egress", rules_are_as_strict, true},
-	{"antiSpoofing", switch_is_as_strict, false},
+	{"antiSpoofing", guard_is_as_strict, false},
 	{"macSpoofCheck", switch_is_as_strict, false},
 	{"limits", limits_are_as_strict, false},
 };
@@ -97,12 +108,15 @@ static json_t *shallow_copy(const json_t *value)
 	return json_copy((json_t *)(uintptr_t)value);
 }
 
-/* Returns a copy of object with this member. Takes value. */
+/* Returns a copy of object with this member, or without it if value is null. Takes value. */
 static json_t *with_member(const json_t *object, const char *name, json_t *value)
 {
 	json_t *copy = json_is_object(object) ? shallow_copy(object) : json_object();
 
-	(void)json_object_set_new(copy, name, value);
+	if (json_is_null(value))
+		(void)json_object_del(copy, name);
+	else
+		(void)json_object_set_new(copy, name, value);
 	return copy;
 }
 
@@ -164,6 +178,8 @@ static void keep_protection(struct merge *m, const struct form *form, size_t at,
 
 	if (!value && str_equal(p->name, "limits") && successor)
 		value = no_limits;
+	if (!value && p->is_as_strict == guard_is_as_strict && successor)
+		value = json_null();
 	if (!value || p->is_as_strict(protection_value(p, entry), value))
 		return;
 	candidate = with_member(m->spec, form->list, shallow_copy(entries));

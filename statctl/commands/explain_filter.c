@@ -5,6 +5,7 @@
 
 #include "statctl/output/output.h"
 #include "statctl/output/titles.h"
+#include "statd/plan/claim_guard.h"
 
 #define MAX_SHOWN 8 /* elements of one list; `statctl pools -o json` has all */
 
@@ -95,6 +96,36 @@ static bool is_set(const struct alloc_row *row, const struct pool_status *pool)
 	       (hash ? hash : packet_filter_field(&row->config->packets) != NULL);
 }
 
+static void explain_guard(const struct alloc_row *row, const struct pool_status *pool)
+{
+	const char *exemption = guard_exemption(NULL, row);
+	const struct manager_type *manager = manager_type_parse(row->manager);
+	const bool is_asked = row->filter && row->filter->anti_spoofing.v == GUARDS_ALL;
+
+	if (row->unguarded && row->filter && row->filter->rules.set)
+		output_field("frames", TINT_BAD, "egress does not bind packet sockets: %s",
+			row->unguarded);
+	if (is_asked || !manager || manager->kinds == KIND_LINK ||
+		(pool && pool->anti_spoofing.v) ||
+		(config_is_member(row->config) && !config_is_first_member(row->config)))
+		return;
+	if (row->is_guarded.v && !row->unguarded)
+		output_field("guard", TINT_NONE, "the pod sends only from its own addresses%s",
+			row->config->rdma.v ? ", except by RDMA, which bypasses the kernel"
+					    : "");
+	else if (row->is_guarded.v || exemption)
+		output_field("guard", TINT_NONE, "none against spoofing: %s",
+			row->is_guarded.v ? row->unguarded : exemption);
+	else if (row->is_guarded.set || (pool && pool->anti_spoofing.set))
+		output_field(
+			"guard", TINT_NONE, "none against spoofing: antiSpoofing is false");
+	else if (row->state.v == STATE_ATTACHED)
+		output_field("guard", TINT_NONE,
+			"none against spoofing: its network's parameters exempt it");
+	else
+		output_field("guard", TINT_NONE, "will be set before the interface comes up");
+}
+
 void explain_filter_of_row(const struct alloc_row *row, const struct pools_result *pools)
 {
 	const struct pool_status *pool =
@@ -107,6 +138,7 @@ void explain_filter_of_row(const struct alloc_row *row, const struct pools_resul
 	if (pool)
 		explain_filter_of_pool(pool);
 	show_filter("the claim", &row->config->packets);
+	explain_guard(row, pool);
 	if (!row->filter && !packet_filter_field(&row->config->packets) &&
 		!(pool && (packet_filter_field(&pool->packets) || pool->anti_spoofing.v ||
 				  pool->mac_spoof_check.v)))

@@ -397,7 +397,7 @@ static void blame_firewall(
 		report_bad(d->report, "filter",
 			has_difference(d, PART_LINK)
 				? NULL
-				: "turn antiSpoofing off in the network, if the pod is a DHCP server or has to send from another address",
+				: "set antiSpoofing: false in the network, if the pod is a DHCP server or has to send from another address",
 			"antiSpoofing drops the pod's packets of connections %s", connection)
 			->drops_connection = v->packet.v != PACKET_NEIGHBOR;
 	else if (v->packet.v == PACKET_NEIGHBOR)

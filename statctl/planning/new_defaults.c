@@ -138,5 +138,10 @@ void new_defaults_describe(const struct updated_row *u, struct strlist *to)
 		after.config = &followed;
 	if (link_is_wired(&after))
 		describe_link(u, &after, to);
+	if (link_is_wired(&after) && !pool->anti_spoofing.set &&
+		!config_forwards(after.config) &&
+		!str_equal(after.claim_namespace, RUN_NAMESPACE))
+		strlist_add(to,
+			"send only from its own addresses after a reboot, unless it has NET_ADMIN; for a DHCP relay or another program that forges frames, set \"antiSpoofing: false\"");
 	rec_fini(&rec_device_config, &followed);
 }

@@ -170,25 +170,25 @@ void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
 }
 
-static bool have_common_subnet(const struct device_config *a, const struct device_config *b)
+bool links_share_subnet(const struct alloc_row *a, const struct alloc_row *b)
 {
-	FOR_EACH_ADDRESS (of_a, a)
-		FOR_EACH_ADDRESS (of_b, b)
+	FOR_EACH_ADDRESS (of_a, a->config)
+		FOR_EACH_ADDRESS (of_b, b->config)
 			if (ip_prefix_has(&of_a->address->prefix, &of_b->address->prefix) ||
 				ip_prefix_has(&of_b->address->prefix, &of_a->address->prefix))
 				return true;
 	return false;
 }
 
-static bool are_on_one_lan(const struct alloc_row *a, const struct alloc_row *b)
+bool links_share_wire(const struct alloc_row *a, const struct alloc_row *b)
 {
 	cleanup_free char *of_a = device_parent_name(a->prepared),
 			  *of_b = device_parent_name(b->prepared);
 
-	return (a->logical_pool && str_equal(a->logical_pool, b->logical_pool)) ||
-	       (of_a && str_equal(of_a, of_b) && a->config->vlan.v == b->config->vlan.v &&
-		       alloc_row_host_vlan(a) == alloc_row_host_vlan(b)) ||
-	       have_common_subnet(a->config, b->config);
+	return a->config->vlan.v == b->config->vlan.v &&
+	       ((a->logical_pool && str_equal(a->logical_pool, b->logical_pool)) ||
+		       (of_a && str_equal(of_a, of_b) &&
+			       alloc_row_host_vlan(a) == alloc_row_host_vlan(b)));
 }
 
 static bool speaks_arp(const struct alloc_row *row)
@@ -204,7 +204,8 @@ void link_sysctls_beside_siblings(
 	if (!*row->pod_uid || !speaks_arp(row) || config_routes_by_source(row->config))
 		return;
 	FOR_EACH_ALLOC_ROW_WITH (other, tables, ALLOC_BY_POD, row->pod_uid)
-		if (other != row && speaks_arp(other) && are_on_one_lan(row, other)) {
+		if (other != row && speaks_arp(other) &&
+			(links_share_wire(row, other) || links_share_subnet(row, other))) {
 			add_own_arp(to, row->config);
 			/* with `plain`, the way back to the LAN is by the first of them */
 			add_default(to, row->config, SYSCTL_IPV4, "rp_filter", "2");

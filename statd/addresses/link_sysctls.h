@@ -16,6 +16,10 @@ bool link_is_wired(const struct alloc_row *row);
 /* Whether its sysctl autoconf is 0 by default. */
 bool link_refuses_autoconf(const struct device_config *config);
 
+/* Of two rows with parameters: they are of one pool, or of one parent, and in one VLAN. */
+bool links_share_wire(const struct alloc_row *a, const struct alloc_row *b);
+bool links_share_subnet(const struct alloc_row *a, const struct alloc_row *b);
+
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
  * texts are borrowed. */
 void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret);

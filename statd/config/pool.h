@@ -97,11 +97,12 @@ extern const struct rec_desc rec_pool;
 		"The only connections that pods may open through these devices, as in a NetworkPolicy. An " \
 		"empty list allows none. By default all are allowed. A claim can only narrow them."), \
 	REC_BOOL(struct pool, anti_spoofing, "antiSpoofing", REC_OPTIONAL, \
-		"With `true`, a device sends only from its own MAC and IP addresses, and sends no router " \
-		"advertisements or DHCP offers. The default is `false`."), \
+		"Whether a device sends only from its own MAC and IP addresses, and sends no router " \
+		"advertisements or DHCP offers. By default that holds for each pod without NET_ADMIN, where it is " \
+		"possible. With `true` it holds for all pods, and a device without it is refused."), \
 	REC_BOOL(struct pool, mac_spoof_check, "macSpoofCheck", REC_OPTIONAL, \
-		"With `true`, a device sends only from its own MAC address, but with any IP address. The " \
-		"default is `false`."), \
+		"With `true`, the frames that `antiSpoofing` does not check, such as those of a virtual machine, " \
+		"must have the device's MAC address. The default is `false`."), \
 	REC_BOOL(struct pool, watch, "watch", REC_OPTIONAL, \
 		"With `false`, the node does not check running pods again and again. It then notices no silent " \
 		"router, no address that another host takes later, and no removed address or filter. The " \

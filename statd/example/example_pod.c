@@ -266,6 +266,7 @@ static void try_tables(struct example_pod *p, const char *if_name)
 	pod_describe(&p->node.config->spec.pools, p->node.tables, &row, false, &d);
 	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)
 		kinds |= pod_table_has_rules(&d.tables[kind]) ? TABLE_BIT(kind) : 0;
+	kinds &= ~TABLE_BIT(POD_TABLE_FRAMES); /* a pod starts without it */
 	link_sysctls(&row, &sysctls);
 	request.sysctls = sysctls.settings.n > 0 ? &sysctls : NULL;
 	request.tables = pod_tables_of(&d, kinds, room);

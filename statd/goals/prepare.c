@@ -31,6 +31,7 @@
 #include <string.h>
 
 #include "common/base/log.h"
+#include "statd/plan/claim_guard.h"
 #include "statd/plan/claim_lease.h"
 #include "statd/plan/claim_ports.h"
 #include "statd/cluster/cluster_id.h"
@@ -66,7 +67,7 @@ struct prepare {
 	struct prepare_try {
 		struct claim claim;
 		uint64_t read_ms; /* when reading the claim began */
-		json_t *pod;      /* NULL: not read; few plans need it */
+		json_t *pod;      /* NULL: not read */
 		struct plan plan;
 		struct strlist holders; /* keys of rows that are in its way */
 		size_t n_new;
@@ -201,7 +202,7 @@ static void on_claim_read(void *ctx, const struct err *err, const json_t *object
 	goal_resume(&p->goal);
 }
 
-/* A pod that does not exist has no owner. */
+/* A pod that does not exist has no owner and no capability. */
 static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 {
 	struct prepare *p = ctx;
@@ -214,7 +215,7 @@ static void on_pod_read(void *ctx, const struct err *err, const json_t *pod)
 			is_for_ports
 				? "parameters.rxQueue.podEndpoint.port: is a name, and needs the ports"
 			: p->try.plan.lacks_pod ? "reading the annotations"
-						: "reading the owner",
+						: "reading the capabilities and the owner",
 			p->ref.namespace, p->pod_name);
 		goal_fail(&p->goal, &wrapped);
 	}
@@ -361,10 +362,12 @@ static void choose(struct goal *g)
 	if (try->plan.lacks_pod ||
 		(rc == 0 && !try->pod &&
 			(plan_names_ports(&try->plan) ||
-				(!is_command && plan_needs_owner(&try->plan, pools))))) {
+				(!is_command &&
+					(plan_needs_capabilities(&try->plan) ||
+						plan_needs_owner(&try->plan, pools)))))) {
 		goal_repeat_step(g);
 		goal_wait(g);
-		g->s->store->ops->get_pod(g->s->store, p->ref.namespace,
+		g->s->store->ops->get_pod(g->s->store, &p->ref,
 			rc == 0 ? try->plan.pod_name : p->pod_name, on_pod_read, p);
 		return;
 	}
@@ -377,6 +380,7 @@ static void choose(struct goal *g)
 		return;
 	}
 	plan_learn_clients(&try->plan, pools, is_command || pod_is_of_stateful_set(try->pod));
+	plan_learn_capabilities(&try->plan, try->pod);
 	try->n_new = prepare_rows_put(g, &try->plan);
 	try->has_rows = true;
 	wake_later_ones(p);

@@ -177,6 +177,9 @@ static void reuse_row(struct goal *g, const struct plan *plan, const struct plan
 		row_set_pod(&row, plan->pod_uid, plan->pod_name);
 		row.has_left = (struct rec_bool){};
 	}
+	if (learnt_of(item->reuse->config)->has_net_admin.set)
+		config_learnt(row.config)->has_net_admin =
+			item->reuse->config->learnt->has_net_admin;
 	strlist_add_all(ret_pods, &row.pods);
 	strlist_fini(&row.pods);
 	(void)allocation_put(g, a, &row);

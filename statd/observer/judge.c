@@ -98,6 +98,8 @@ static struct link_check judge_tables(
 		xasprintf("removed netclaim's nftables rules%s",
 			missing & TABLES_OF_LINK && row->filter
 				? " with the pod's packet filter"
+			: missing & TABLES_OF_LINK && row->is_guarded.v
+				? ", which keep the pod from posing as another host"
 			: missing & TABLES_OF_LINK ? ", which limit the pod's bandwidth"
 			: missing & TABLE_BIT(POD_TABLE_ANSWERS)
 				? ", which give UDP answers the right source"

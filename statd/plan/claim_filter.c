@@ -3,6 +3,7 @@
 
 #include "common/base/quantity.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/plan/claim_guard.h"
 
 static const char *field_of_claim(const struct device_config *config)
 {
@@ -41,6 +42,8 @@ int filter_fits(const struct pool *pool, const struct manager_type *manager,
 
 int filter_fits_row(const struct pool_list *pools, const struct alloc_row *row, struct err *err)
 {
+	if (guard_fits_row(row, err) < 0)
+		return -1;
 	return filter_fits(pool_find(pools, row->logical_pool),
 		manager_type_parse(row->manager), row->prepared, row->config,
 		row->multus != NULL, err);
@@ -104,6 +107,8 @@ bool filter_is_behind(
 {
 	const struct row_filter wanted = filter_wanted(pools, tables, row),
 				known = filter_of_row(row);
+	const struct rec_bool guard = guard_wanted(pools, row);
 
-	return !rec_equal(&rec_row_filter, &wanted, &known);
+	return !rec_equal(&rec_row_filter, &wanted, &known) || guard.v != row->is_guarded.v ||
+	       guard.set != row->is_guarded.set;
 }

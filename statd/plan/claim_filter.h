@@ -25,7 +25,7 @@ struct row_filter filter_wanted(const struct pool_list *pools, const struct tabl
 	const struct alloc_row *row);
 /* row->filter, or an unset one. */
 struct row_filter filter_of_row(const struct alloc_row *row);
-/* Whether these two differ. */
+/* Whether these two differ, or row->is_guarded from guard_wanted(). */
 bool filter_is_behind(const struct pool_list *pools, const struct tables *tables,
 	const struct alloc_row *row);
 

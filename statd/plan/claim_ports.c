@@ -8,7 +8,8 @@
 JSON_MASK(annotations_mask, {MULTUS_NETWORKS, NULL}, {MULTUS_TAKEN, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"namespace", NULL}, {"uid", NULL},
 	{"ownerReferences", NULL}, {"annotations", &annotations_mask});
-JSON_MASK(container_mask, {"ports", NULL});
+JSON_MASK(context_mask, {"privileged", NULL}, {"capabilities", NULL});
+JSON_MASK(container_mask, {"ports", NULL}, {"securityContext", &context_mask});
 JSON_MASK(spec_mask, {"containers", &container_mask}, {"initContainers", &container_mask});
 
 static const struct json_mask_member pod_members[] = {

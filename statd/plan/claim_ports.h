@@ -6,7 +6,7 @@
 #include "common/kube/documents/json_mask.h"
 #include "statd/claims/claim.h"
 
-/* The fields of a pod that plan_find_ports(), plan_learn_clients() and annotation_assign() read, and of a list of pods. */
+/* The fields of a pod that a plan reads, and of a list of pods. */
 extern const struct json_mask pod_ports_mask;
 
 /* Whether a device that is to be set up names one. */

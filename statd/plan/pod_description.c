@@ -4,7 +4,9 @@
 #include "common/base/siphash.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/claims/claim_bond.h"
+#include "statd/plan/claim_guard.h"
 #include "statd/plan/claim_lease.h"
+#include "statd/plan/claim_limits.h"
 
 struct describing {
 	const struct pool_list *pools;
@@ -87,39 +89,61 @@ static void describe_filter(const struct describing *k)
 		strlist_add_once(&r->addresses, row->addresses.v[i]);
 }
 
-static bool has_autoconf(const struct alloc_row *row)
+/* The hook of a member's table is on the bond and on that member. */
+static void describe_frames(const struct describing *k)
 {
-	struct netns_sysctl sysctls = {};
-	bool is_on = true;
+	const struct netns_filter *filter = k->to[POD_TABLE_FILTER].filter;
+	struct pod_table *table = &k->to[POD_TABLE_FRAMES];
+	bool has_egress = false;
 
-	link_sysctls(row, &sysctls);
-	LIST_FOR_EACH (const struct sysctl_setting, setting, &sysctls.settings)
-		if (setting->family.v == SYSCTL_IPV6 && strcmp(setting->value, "0") == 0 &&
-			(strcmp(setting->leaf, "autoconf") == 0 ||
-				strcmp(setting->leaf, "accept_ra") == 0))
-			is_on = false;
-	free(sysctls.settings.v);
-	return is_on;
+	for (size_t i = 0; filter && i < filter->filters.n; i++)
+		has_egress |= filter->filters.v[i].egress.v != NULL;
+	if (!has_egress || !table->link)
+		return;
+	table->frames = xcalloc(1, sizeof(*table->frames));
+	strlist_add(&table->frames->links, filter->links.v[0]);
+	strlist_add_once(&table->frames->links, table->link);
+	LIST_FOR_EACH (const struct packet_filter, each, &filter->filters)
+		LIST_ADD(&table->frames->filters,
+			(struct packet_filter){.egress = each->egress});
+}
+
+/* The answers for all addresses in one subnet may leave by one link. An address that a claim has chosen counts only on the
+ * wire on which it was probed: on another one it may be the router's. */
+static void add_siblings(
+	const struct describing *k, const struct alloc_row *row, struct strlist *to)
+{
+	FOR_EACH_ALLOC_ROW_WITH (other, k->tables, ALLOC_BY_POD, row->pod_uid)
+		if (*row->pod_uid && other != row && other->config && row->config &&
+			(links_share_wire(row, other) ||
+				(links_share_subnet(row, other) &&
+					!row_claim_sets(other, "interface.addresses"))))
+			add_configured(other, NETNS_MAX_SOURCES, to);
 }
 
 /* All members of a bond have the same table. */
 static void describe_guard(const struct describing *k)
 {
 	const struct alloc_row *row = bond_first_row(k->tables, k->row);
+	const bool is_default = row->is_guarded.v && k->wanted.anti_spoofing.v != GUARDS_ALL;
 	struct netns_guard *r;
 
 	if (k->to[POD_TABLE_GUARD].is_kept.v ||
-		(!k->wanted.anti_spoofing.set && !filter_bandwidth(row).set))
+		(!is_default && !k->wanted.anti_spoofing.set && !filter_bandwidth(row).set))
 		return;
-	r = k->to[POD_TABLE_GUARD].guard =
-		NEW(struct netns_guard, .bits_per_s = filter_bandwidth(row));
+	r = k->to[POD_TABLE_GUARD].guard = NEW(struct netns_guard,
+		.bits_per_s = filter_bandwidth(row), .only_mac = only_mac(k, row));
 	if (row->link && !config_is_member(row->config))
 		r->ifindex = row->link->ifindex;
-	if (!k->wanted.anti_spoofing.set)
+	if (!is_default && (!k->wanted.anti_spoofing.set || r->only_mac))
 		return;
 	r->anti_spoofing = (struct rec_bool){true, true};
-	r->autoconf = (struct rec_bool){has_autoconf(row), true};
-	r->only_mac = only_mac(k, row);
+	r->is_default = (struct rec_bool){is_default, is_default};
+	/* netclaim renews a guest's lease from that address */
+	if (is_default && row->is_bridged.v)
+		r->guest_mac = xstrdup_opt(
+			config_mac(row->config) ? config_mac(row->config) : row->mac);
+	r->autoconf = (struct rec_bool){link_has_autoconf(row), true};
 	add_configured(row, NETNS_MAX_SOURCES, &r->addresses);
 	if (config_interface(row->config)->addressing.v == ADDRESSING_INHERIT)
 		strlist_add_all(&r->addresses, &row->addresses);
@@ -127,10 +151,7 @@ static void describe_guard(const struct describing *k)
 		if (row->config->neighbors.v[i].proxy.v)
 			strlist_add(
 				&r->addresses, row->config->neighbors.v[i].destination->text);
-	/* without source routing, the answers for all addresses in one subnet leave by one link */
-	FOR_EACH_ALLOC_ROW_WITH (other, k->tables, ALLOC_BY_POD, row->pod_uid)
-		if (*row->pod_uid && str_equal(other->logical_pool, row->logical_pool))
-			add_configured(other, NETNS_MAX_SOURCES, &r->addresses);
+	add_siblings(k, row, &r->addresses);
 }
 
 /* --- the answers of UDP servers ----------------------------------------------------------- */
@@ -291,21 +312,25 @@ static void add_facts_of_link(const struct alloc_row *row, struct buf *to)
 /* A pool's filter may be large, and has a hash already. */
 static uint64_t digest_of(const struct describing *k, struct pod_table table)
 {
-	struct netns_filter filter = table.filter ? *table.filter : (struct netns_filter){};
+	struct netns_filter **rules = table.frames ? &table.frames : &table.filter;
+	struct netns_filter filter = *rules ? **rules : (struct netns_filter){};
+	const bool has_hook = table.guard || table.frames;
 	cleanup_buf struct buf facts = BUF_INIT;
 
 	if (!pod_table_has_rules(&table))
 		return table.is_kept.v;
-	if (table.filter) {
+	if (*rules) {
 		buf_printf(&facts, "%lld %lld", (long long)k->wanted.rules.v,
 			k->row->config ? (long long)packet_filter_hash(&k->row->config->packets)
 				       : 0);
 		filter.filters = (struct netns_filter){}.filters;
-		table.filter = &filter;
+		*rules = &filter;
 	}
+	if (table.frames && k->row->link)
+		buf_printf(&facts, " %lld", (long long)k->row->link->ifindex.v);
 	if (table.guard && table.guard->anti_spoofing.v && !config_is_member(k->row->config))
 		add_facts_of_link(k->row, &facts);
-	if (table.guard)
+	if (has_hook)
 		FOR_EACH_BOND_ROW (member, k->tables, k->row)
 			add_facts_of_link(member, &facts);
 	rec_pack(&rec_pod_table, &table, &facts);
@@ -324,7 +349,7 @@ void pod_describe(const struct pool_list *pools, const struct tables *tables,
 		ret->tables[kind] = (struct pod_table){.kind = {kind, true},
 			.link = xstrdup_opt(pod_table_link(row, kind, member))};
 	if (!has_left && filter_is_unknown(pools, row) && k.wanted.rules.set) {
-		ret->tables[POD_TABLE_FILTER].is_kept =
+		ret->tables[POD_TABLE_FILTER].is_kept = ret->tables[POD_TABLE_FRAMES].is_kept =
 			(struct rec_bool){k.wanted.rules.v != RULES_OF_CLAIM, true};
 		ret->tables[POD_TABLE_GUARD].is_kept = (struct rec_bool){
 			k.wanted.rules.v == 0 && !k.wanted.anti_spoofing.set, true};
@@ -333,6 +358,7 @@ void pod_describe(const struct pool_list *pools, const struct tables *tables,
 		describe_bridged(&k);
 		describe_filter(&k);
 		describe_guard(&k);
+		describe_frames(&k);
 	}
 	if (row->sandbox_id)
 		describe_whole_pod(&k, has_left ? row : NULL);
@@ -344,6 +370,8 @@ void pod_description_fini(struct pod_description *d)
 {
 	if (d->tables[POD_TABLE_FILTER].filter)
 		d->tables[POD_TABLE_FILTER].filter->filters.n = 0;
+	if (d->tables[POD_TABLE_FRAMES].frames)
+		d->tables[POD_TABLE_FRAMES].frames->filters.n = 0;
 	ARRAY_FOR_EACH (struct pod_table, table, d->tables, POD_TABLE_MAX)
 		rec_fini(&rec_pod_table, table);
 }

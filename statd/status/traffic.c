@@ -213,7 +213,7 @@ static unsigned counted_tables(const struct alloc_row *row)
 	const bool is_own =
 		!config_is_member(row->config) || config_is_first_member(row->config);
 
-	if (!row->filter && !filter_bandwidth(row).set)
+	if (!row->filter && !row->is_guarded.v && !filter_bandwidth(row).set)
 		return 0;
 	return TABLES_OF_LINK & ~(is_own ? 0 : TABLE_BIT(POD_TABLE_GUARD));
 }

@@ -17,11 +17,14 @@
 
 #include "common/base/log.h"
 #include "statd/addresses/link_sysctls.h"
+#include "statd/claims/claim_bond.h"
 #include "statd/observer/observer.h"
 #include "statd/upkeep/follow.h"
 #include "statd/upkeep/tables.h"
 
-#define SETTING_FILTER "setting its filter"
+#define SETTING_FILTER   "setting its filter"
+/* They are attached to the link itself. */
+#define TABLES_WITH_HOOK (TABLE_BIT(POD_TABLE_GUARD) | TABLE_BIT(POD_TABLE_FRAMES))
 
 static void set_problem(
 	struct goal *g, struct allocation *a, enum problem_kind kind, const char *text)
@@ -62,6 +65,23 @@ static void lacks_bandwidth_limit(struct goal *g, struct allocation *a, const st
 	a->is_incomplete = true;
 }
 
+/* why NULL: the pod has these tables. */
+static void set_unguarded(struct goal *g, struct allocation *a, const char *why)
+{
+	struct alloc_row row;
+
+	if (str_equal(allocation_row(g, a)->unguarded, why))
+		return;
+	allocation_take(g, a, &row);
+	str_replace(&row.unguarded, why);
+	if (why)
+		LOG(INFO,
+			FIELDS(F("claim", row.claim_uid), F("device", row.device_name),
+				F("err", why)),
+			"the pod's frames are not checked");
+	(void)allocation_put(g, a, &row);
+}
+
 static void lacks_table_of_pod(
 	struct goal *g, struct allocation *a, enum pod_table_kind kind, const struct err *err)
 {
@@ -82,7 +102,7 @@ static void lacks_table_of_pod(
 
 /* What the answers to one call have shown so far. */
 struct failures {
-	bool of_filter, of_pod;
+	bool of_filter, of_hook, of_pod;
 };
 
 static void table_failed(struct goal *g, struct allocation *a, enum pod_table_kind kind,
@@ -90,12 +110,22 @@ static void table_failed(struct goal *g, struct allocation *a, enum pod_table_ki
 {
 	const struct alloc_row *row = allocation_row(g, a);
 	const bool is_of_link = TABLE_BIT(kind) & TABLES_OF_LINK;
-	const bool only_limits = kind == POD_TABLE_GUARD && a->applying.digests[kind] &&
-				 !filter_of_row(row).anti_spoofing.set;
+	const bool is_unasked = kind == POD_TABLE_GUARD && a->applying.digests[kind] &&
+				!filter_of_row(row).anti_spoofing.set;
+	const bool guards = is_unasked && bond_first_row(&g->s->tables, row)->is_guarded.v;
+	const bool limits = is_unasked && filter_bandwidth(row).set;
+	/* a link that has gone sends nothing, and its repair sets the tables again */
+	const bool does_without = (guards || kind == POD_TABLE_FRAMES) &&
+				  (err->kind == ERR_INVALID || err->kind == ERR_NOT_FOUND);
 
-	if (err->kind != ERR_INVALID && a->stage == LINK_IN_USE)
+	if (err->kind != ERR_INVALID && a->stage == LINK_IN_USE && !does_without)
 		a->claim->chores |= DUE(STEP_APPLY);
-	if (only_limits) {
+	if (does_without) {
+		so_far->of_hook = true;
+		set_unguarded(g, a, err->message);
+		if (limits)
+			lacks_bandwidth_limit(g, a, err);
+	} else if (is_unasked && !guards) {
 		lacks_bandwidth_limit(g, a, err);
 	} else if (is_of_link && !so_far->of_filter) {
 		so_far->of_filter = true;
@@ -173,7 +203,7 @@ static void on_applied(struct goal *g, struct allocation *a, const struct err *e
 
 		if (part_error(part, &why)) {
 			table_failed(g, a, kind, &why, &failures);
-		} else if (part && part->is_missing.v) {
+		} else if (part && part->is_missing.v && kind != POD_TABLE_FRAMES) {
 			failures.of_filter = true;
 			lacks_pool(g, a);
 		} else if (part) {
@@ -181,8 +211,11 @@ static void on_applied(struct goal *g, struct allocation *a, const struct err *e
 				g->s, allocation_row(g, a), kind, a->applying.digests[kind]);
 		}
 	}
-	if (!a->has_failed)
-		end_problems(g, a, &failures);
+	if (a->has_failed)
+		return;
+	if (!failures.of_hook && a->applying.kinds & TABLES_WITH_HOOK)
+		set_unguarded(g, a, NULL);
+	end_problems(g, a, &failures);
 }
 
 /* --- the request -------------------------------------------------------------------------- */
@@ -234,7 +267,6 @@ static void choose_tables(struct goal *g, struct allocation *a, struct pod_descr
 		[LINK_UP] = ALL_TABLES,
 		[LINK_IN_USE] = ALL_TABLES};
 	const struct table_states states = tables_compare(g->s, allocation_row(g, a), d);
-	struct netns_guard *guard = d->tables[POD_TABLE_GUARD].guard;
 	struct applying *to = &a->applying;
 
 	to->kinds = states.lacking & of_stage[a->stage];
@@ -242,8 +274,10 @@ static void choose_tables(struct goal *g, struct allocation *a, struct pod_descr
 	for (enum pod_table_kind kind = 0; a->stage <= LINK_DOWN && kind < POD_TABLE_MAX;
 		kind++)
 		to->kinds |= d->digests[kind] ? TABLE_BIT(kind) & of_stage[a->stage] : 0;
-	if (guard && a->stage == LINK_DOWN)
-		guard->is_new = (struct rec_bool){true, true};
+	for (enum pod_table_kind kind = 0; a->stage == LINK_DOWN && kind < POD_TABLE_MAX;
+		kind++)
+		if (d->digests[kind] && TABLE_BIT(kind) & TABLES_WITH_HOOK)
+			d->tables[kind].is_new = (struct rec_bool){true, true};
 	to->outdated = to->kinds & (states.outdated | (a->has_new_filter ? TABLES_OF_LINK : 0));
 	memcpy(to->digests, d->digests, sizeof(to->digests));
 }

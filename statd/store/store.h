@@ -46,8 +46,8 @@ struct claim_seen {
 struct store_ops {
 	void (*get_claim)(struct store *store, const char *namespace, const char *name,
 		store_claim_cb *cb, void *ctx);
-	/* The same for a pod, of which only the fields of pod_ports_mask are read. */
-	void (*get_pod)(struct store *store, const char *namespace, const char *name,
+	/* The same for a pod that uses the claim, of which only the fields of pod_ports_mask are read. */
+	void (*get_pod)(struct store *store, const struct claim_ref *claim, const char *name,
 		store_claim_cb *cb, void *ctx);
 	/* Replaces the driver's entries in the claim's status by `devices` (an array), and leaves
 	 * those of other drivers unchanged, byte for byte. seen is from a recent read of the claim,

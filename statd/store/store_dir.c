@@ -57,7 +57,7 @@ struct answer {
 	bool failed;
 	struct err err;
 	char *namespace, *name; /* for claim_cb */
-	bool is_of_pod;         /* it gets that pod */
+	char *claim_of_pod;     /* unless NULL, it gets the pod of that name, which uses this claim */
 	json_t *pod;
 	json_t *claims, *pods;  /* for listing */
 	struct strlist unreadable, problems;
@@ -302,6 +302,7 @@ static void answer_closed(uv_handle_t *handle)
 
 	free(a->namespace);
 	free(a->name);
+	free(a->claim_of_pod);
 	json_decref(a->claims);
 	json_decref(a->pods);
 	strlist_fini(&a->unreadable);
@@ -333,9 +334,16 @@ static bool try_pod(void *ctx, const char *file)
 	return a->pod;
 }
 
+/* The conventional files of other objects are not read, or each prepare would read all claims. */
 static void answer_pod(struct answer *a)
 {
-	if (each_file(a->store, store_dir_has_object, try_pod, a, &a->err) == 0 && !a->pod)
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(suffixes) && !a->pod; i++) {
+		cleanup_free char *file = xasprintf(
+			"%s_%s%s", a->namespace, i % 2 ? a->claim_of_pod : a->name, suffixes[i / 2]);
+
+		(void)try_pod(a, file);
+	}
+	if (!a->pod && each_file(a->store, is_unconventional, try_pod, a, &a->err) == 0 && !a->pod)
 		(void)err_set(&a->err, ERR_NOT_FOUND, "no file in %s has it", a->store->path);
 	a->claim_cb(a->ctx, a->pod ? NULL : &a->err, a->pod);
 	json_decref(a->pod);
@@ -357,7 +365,7 @@ static void answer_give(uv_timer_t *timer)
 	struct answer *a = timer->data;
 
 	DL_DELETE(a->store->answers, a);
-	if (a->is_of_pod)
+	if (a->claim_of_pod)
 		answer_pod(a);
 	else if (a->claim_cb)
 		answer_claim(a);
@@ -399,10 +407,10 @@ static void dir_get_claim(struct store *base, const char *namespace, const char 
 	(void)answer_about(base, namespace, name, cb, ctx);
 }
 
-static void dir_get_pod(struct store *base, const char *namespace, const char *name,
+static void dir_get_pod(struct store *base, const struct claim_ref *claim, const char *name,
 	store_claim_cb *cb, void *ctx)
 {
-	answer_about(base, namespace, name, cb, ctx)->is_of_pod = true;
+	answer_about(base, claim->namespace, name, cb, ctx)->claim_of_pod = xstrdup(claim->name);
 }
 
 [[nodiscard]] static int write_json(

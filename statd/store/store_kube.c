@@ -177,14 +177,14 @@ static void pod_read(struct op *op, const struct err *err, const struct op_answe
 }
 
 /* As a list of one, because statd may only list pods. */
-static void kube_get_pod(struct store *base, const char *namespace, const char *name,
+static void kube_get_pod(struct store *base, const struct claim_ref *claim, const char *name,
 	store_claim_cb *cb, void *ctx)
 {
-	struct op *op = op_new(container_of(base, struct store_kube, base), "GET", namespace, NULL, NULL, ctx);
+	struct op *op = op_new(container_of(base, struct store_kube, base), "GET", claim->namespace, NULL, NULL, ctx);
 	cleanup_free char *selector = xasprintf("metadata.name=%s,spec.nodeName=%s", name, op->store->node_name);
 
 	free(op->path);
-	op->path = kube_path("v1", namespace, "pods", NULL, NULL);
+	op->path = kube_path("v1", claim->namespace, "pods", NULL, NULL);
 	kube_query(&op->query, "fieldSelector", selector);
 	op->mask = &pod_ports_mask;
 	op->claim_cb = cb;

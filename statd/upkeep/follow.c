@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "statd/upkeep/follow.h"
 
+#include "statd/plan/claim_guard.h"
 #include <string.h>
 
 #include "common/base/log.h"
@@ -213,6 +214,7 @@ void link_describe(struct goal *g, struct allocation *a)
 		free(take_ptr(row.filter));
 		if (wanted.rules.set || wanted.anti_spoofing.set)
 			row.filter = xmemdup(&wanted, sizeof(wanted));
+		row.is_guarded = guard_wanted(&g->s->config.spec.pools, &row);
 		a->has_new_filter = true;
 	}
 	(void)allocation_put(g, a, &row);
@@ -250,8 +252,9 @@ static bool has_filter_first(const struct statd *s, const struct alloc_row *row)
 	const struct pool_list *pools = &s->config.spec.pools;
 	struct err unfit;
 
-	return row->filter && (config_is_member(row->config) || filter_is_unknown(pools, row) ||
-				      filter_fits_row(pools, row, &unfit) < 0);
+	return (row->filter &&
+		       (config_is_member(row->config) || filter_is_unknown(pools, row))) ||
+	       ((row->filter || row->is_guarded.v) && filter_fits_row(pools, row, &unfit) < 0);
 }
 
 void link_reach(struct goal *g, struct allocation *a, enum link_stage stage)

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The processor time of a small UDP request and its answer, beside a pod of the CNI plugin.
 
-The two pods take turns, and each round gives one ratio, so the machine's other work meets both.
+The pods of the plugin, this build and the last release take turns, and each round gives one ratio
+for each build, so the machine's other work meets all.
 """
 
 import contextlib
@@ -13,6 +14,7 @@ import subprocess
 import tempfile
 
 import procs
+import releases
 from cni_plugins import pod_of_plugins
 from datagrams import udp_socket
 from lan_node import NETWORK, LanNode, addresses_of, pod_named
@@ -45,22 +47,22 @@ def routed_ways(world, pod):
     }
 
 
-# name, further fields of the network, the ways, the goal of the ratio
+# name, further fields of the network, the ways, the goal of each one's ratio
 SETTINGS = [
-    ("default", {}, near_ways, 1.10),
-    ("Preferred", PREFERRED, routed_ways, 1.15),
-    ("plain", PLAIN, near_ways, 1.02),
+    ("default", {}, near_ways, (1.18, 1.18, 1.12, 1.08)),
+    ("Preferred", PREFERRED, routed_ways, (1.15, 1.15)),
+    ("plain", PLAIN, near_ways, (1.0,) * 4),
 ]
 
 
 @contextlib.contextmanager
-def two_pods(fields, directory):
+def two_pods(build, fields, directory):
     """Yields the world, the pod of netclaim and the pod of the plugin."""
     with contextlib.ExitStack() as stack:
         root = stack.enter_context(tempfile.TemporaryDirectory(prefix="nb-", dir=directory))
         os.chmod(root, 0o755)  # daemons have users of their own
         world = stack.enter_context(World())
-        processes = procs.Processes(pathlib.Path(root), procs.BUILD)
+        processes = procs.Processes(pathlib.Path(root), build)
         stack.callback(processes.finish)
         node = LanNode(processes, processes.directory, world)
         node.start_networks(NETWORK | fields)
@@ -83,22 +85,27 @@ def timer(stack, client, server, address):
     return lambda: int(subprocess.check_output(command, pass_fds=fds))
 
 
-def compare(own_way, plugin_way, rounds):
+def compare(ways, rounds):
+    """ways: of the plugin and netclaim with this build, and the same with the last release."""
     with contextlib.ExitStack() as stack:
-        own, plugin = timer(stack, *own_way), timer(stack, *plugin_way)
-        pairs = [(plugin(), own()) for _ in range(rounds)]
-    ratios = [of_own / of_plugin for of_plugin, of_own in pairs]
-    times = [median(each) / 1e3 for each in zip(*pairs, strict=True)]
-    return [*times, *(percentile(ratios, percent) for percent in (25, 50, 75))]
+        timers = [timer(stack, *way) for way in ways]
+        taken = [[each() for each in timers] for _ in range(rounds)]
+    ratios = [own / plugin for plugin, own, _, _ in taken]
+    times = [median(each) / 1e3 for each in zip(*taken, strict=True)]
+    of_release = median([own / plugin for _, _, plugin, own in taken])
+    return [*times[:2], *(percentile(ratios, percent) for percent in (25, 50, 75)), of_release]
 
 
 def packets(report, chosen):
     rows = []
-    for setting, fields, ways_of, goal in SETTINGS:
-        with two_pods(fields, chosen.dir) as (world, own, other):
-            of_plugin = ways_of(world, other)
-            for name, way in ways_of(world, own).items():
-                figures = compare(way, of_plugin[name], min(chosen.reps, ROUNDS))
+    for setting, fields, ways_of, goals in SETTINGS:
+        with contextlib.ExitStack() as stack:
+            ways = []
+            for build in procs.BUILD, releases.last().build:
+                world, own, other = stack.enter_context(two_pods(build, fields, chosen.dir))
+                ways += ways_of(world, other), ways_of(world, own)
+            for name, goal in zip(ways[0], goals, strict=True):
+                figures = compare([each[name] for each in ways], min(chosen.reps, ROUNDS))
                 rows.append([f"{setting}: {name}", *figures, goal])
-    columns = ["µs", "plugin", "netclaim", "p25", "ratio", "p75", "goal"]
+    columns = ["µs", "plugin", "netclaim", "p25", "ratio", "p75", releases.LAST, "goal"]
     report.table("packets", "Processor time of a 64-byte UDP request and its answer", columns, rows)

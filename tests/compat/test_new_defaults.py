@@ -64,6 +64,7 @@ def test_update_with_the_values_of_the_plan(old_node, world):
     assert affected == {
         json.dumps({"limits": [{}]}): {"vpn", "squatter"},
         json.dumps(forwarding): {"readme", "static", "squatter"},
+        json.dumps({"antiSpoofing": False}): {"readme", "static", "squatter"},
         json.dumps({"routerAdvertisements": True}): set(CLAIMS),
         json.dumps({"nodeConfig": {"nodesViaEth0": False}}): set(CLAIMS),
     }

@@ -255,6 +255,10 @@ class Keepalived(Healthy):
     pods = 2
     more = ""
 
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.lan.has_net_admin = True
+
     def members(self):
         return [(use.pod, "net1") for use in self.lan.uses]
 
@@ -292,6 +296,10 @@ class Vpn(DualStack):
     """wg-quick sends all IPv4 traffic of the pod to the router, through a tunnel."""
 
     NEAR, FAR, WEB_SITE = "10.66.0.2", "10.66.0.1", "203.0.113.5"
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.lan.has_net_admin = True
 
     def on_start(self):
         router = self.lan.router

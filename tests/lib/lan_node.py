@@ -117,7 +117,10 @@ def write_pod(claim, stateful_set=None):
     metadata = {"name": user["name"], "namespace": claim.namespace, "uid": user["uid"]}
     metadata |= {"ownerReferences": [owner]} if stateful_set else {}
     path = claim.netclaim.claims_dir / f"pod-{claim.namespace}-{user['name']}.json"
-    path.write_text(json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": metadata}))
+    added = ["NET_ADMIN"] if claim.netclaim.grants_net_admin else []
+    spec = {"containers": [{"securityContext": {"capabilities": {"add": added}}}]}
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+    path.write_text(json.dumps(pod))
 
 
 def pod_named(node, name, device="lan-0", namespace="default", stateful_set=None):

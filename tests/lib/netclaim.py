@@ -116,6 +116,8 @@ class Claim:
 
 
 class Netclaim:
+    grants_net_admin = False  # to the pods of node_builder.Use, for tests that act as such a pod
+
     statd_program = "statd"
 
     def __init__(self, procs, directory, configuration=None):

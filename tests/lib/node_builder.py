@@ -47,6 +47,8 @@ class Use:
         config = [nc.opaque(parameters)] if parameters else []
         results = [nc.result(each) for each in ([device] if isinstance(device, str) else device)]
         self.claim = nc.Claim(node, name, results, config, pod_uid=f"pod-{name}")
+        if node.grants_net_admin:
+            self.with_net_admin()
 
     @classmethod
     def of_file(cls, node, path):
@@ -72,6 +74,22 @@ class Use:
                 result |= {"shareID": str(uuid.uuid4()), "consumedCapacity": {"interfaces": "1"}}
         self.claim.write()
         return self
+
+    def with_pod(self, *containers, init=()):
+        """Writes its pod, with these security contexts."""
+        (user,) = self.claim.object["status"]["reservedFor"]
+        metadata = {"name": user["name"], "namespace": self.claim.namespace, "uid": user["uid"]}
+        spec = {
+            name: [{"securityContext": context} for context in contexts]
+            for name, contexts in (("containers", containers), ("initContainers", init))
+        }
+        path = self.node.claims_dir / f"{self.claim.namespace}_{user['name']}.yaml"
+        pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
+        path.write_text(json.dumps(pod))
+        return self
+
+    def with_net_admin(self):
+        return self.with_pod({"capabilities": {"add": ["NET_ADMIN"]}})
 
     def _call(self, method, *arguments):
         return self.node.hook.call(method, *arguments, timeout=patient(30))

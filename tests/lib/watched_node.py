@@ -78,7 +78,7 @@ class Lan:
         self.network = {"name": name, "parent": self.parent, "count": 8}
         self.network |= {"subnet": f"{self.address(0)}/24", "gateway": self.address(ROUTER)}
         self.network |= {"range": f"{self.address(FIRST_POD)}-{self.address(FIRST_POD + 39)}"}
-        self.has_node_address = True
+        self.has_node_address, self.has_net_admin = True, False
         self.claims = [(f"{name}-{n}", None) for n in range(8)]  # devices and parameters
         self.uses, self.router, self.server, self.second_server = [], None, None, None
         self._members = itertools.count()
@@ -348,6 +348,8 @@ class WatchedNode(Node):
         """Its claim is not yet prepared."""
         device, parameters = lan.claims[len(lan.uses)]
         use = pod_named(self, f"{lan.name}-{len(lan.uses)}", device)
+        if lan.has_net_admin:
+            use.with_net_admin()
         if parameters:
             use.claim.object["status"]["allocation"]["devices"]["config"] = [nc.opaque(parameters)]
             use.claim.write()

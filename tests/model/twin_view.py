@@ -66,6 +66,8 @@ def placeholders_of(links):
         names[str(ANSWER_TABLES + link["ifindex"])] = f"<answers of {name}>"
         for address in link["addr_info"]:
             names[address["local"]] = f"<{address['family']} {address['scope']} of {name}>"
+            for number in as_numbers(ipaddress.ip_address(address["local"]).packed):
+                names[number] = names[address["local"]]
             of_calls = f"called-{address['local'].replace(':', '.')}"  # a set of nftables
             names[of_calls] = names[f"@{of_calls}"] = f"<calls to {names[address['local']]}>"
             if name == "eth0":  # hostAccess takes this for the subnet of the node's pods
@@ -76,9 +78,16 @@ def placeholders_of(links):
             identifier = bytes([mac[0] ^ 2, *mac[1:3], 0xFF, 0xFE, *mac[3:]])
             link_local = ipaddress.ip_address("fe80::") + int.from_bytes(identifier)
             names[str(link_local)] = f"<inet6 link of {name}>"
-            for signed in True, False:  # versions of nft(8) differ
-                names[int.from_bytes(identifier, signed=signed)] = f"<identifier of {name}>"
+            names |= dict.fromkeys(as_numbers(identifier), f"<identifier of {name}>")
+            for rest in "080045", "86dd":
+                head = as_numbers(mac + bytes.fromhex(rest))
+                names |= dict.fromkeys(head, f"<MAC of {name}, {rest}>")
     return names
+
+
+def as_numbers(raw):
+    """The forms in which versions of nft(8) print these bytes of a frame."""
+    return int.from_bytes(raw), int.from_bytes(raw, signed=True), f"{int.from_bytes(raw):#x}"
 
 
 def as_text(value, names):

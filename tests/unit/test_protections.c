@@ -32,6 +32,8 @@ static const struct undo {
 	{OLD("'antiSpoofing': false"), NEWER("'antiSpoofing': true, 'macSpoofCheck': true"),
 		OLD("'antiSpoofing': true, 'macSpoofCheck': true"),
 		.kept = "antiSpoofing of network lan, macSpoofCheck of network lan"},
+	{OLD("'antiSpoofing': false, 'mtu': 1400"), NEWER("'mtu': 1500"), OLD("'mtu': 1400"),
+		.kept = "antiSpoofing of network lan"},
 	{OLD("'limits': []"), NEWER("'limits': [" TEAM("a") "]"),
 		OLD("'limits': [" TEAM("a") "]"), .kept = "limits of network lan"},
 	{OLD("'limits': [{}]"), NEWER("'mtu': 1400"), OLD("'limits': []"),

@@ -9,7 +9,7 @@ from lan_node import LanNode, addresses_of
 from node_builder import Use
 from world import LAN_SUBNETS, UPLINK, configure
 
-pytestmark = pytest.mark.needs_root
+pytestmark = [pytest.mark.needs_root, pytest.mark.usefixtures("net_admin")]
 
 
 def test_pods_that_start_together_get_none_of_them(procs, rundir, world):

@@ -212,7 +212,9 @@ def test_a_bond_with_other_members_is_prepared_anew(node, after):
     node.hook.call("claim.prepare", claim_of(node, after, bond(), uid=claim.uid).ref)
     assert sorted(a["device"]["name"] for a in node.manager.asked("device.free")) == FUNCTIONS
     learnt = [row["Config"]["learnt"] for row in node.rows()]
-    assert learnt == [{"member": n, "members": len(after)} for n in range(len(after))]
+    assert learnt == [
+        {"member": n, "members": len(after), "netAdmin": False} for n in range(len(after))
+    ]
 
 
 def attach(node):

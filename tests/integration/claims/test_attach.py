@@ -487,13 +487,13 @@ def test_life_of_a_function_without_a_link(at, netns):
     assert [name for name, _ in at.sriov.calls] == ["device.restore", "device.audit", "device.setup"]
     at.restart_statd()
     restored, = at.sriov.asked("device.restore")[0]["allocations"]
-    assert (restored["claimUID"], restored["device"]["name"], restored["config"]) == (c.uid, "vf1", {"vlan": 42})
+    assert (restored["claimUID"], restored["device"]["name"], restored["config"]) == (c.uid, "vf1", {"vlan": 42, "learnt": {"netAdmin": False}})
     assert at.sriov.asked("device.audit") == [{"claimUIDs": [c.uid, c.uid]}], "nothing of it is a leftover"
     assert check(at) == (1, 0) and at.attach(netns) == 1 and check(at) == (1, 1)
     at.front.call("claim.unprepare", c.ref)
     assert at.netclaim.rows() == []
     freed, = at.sriov.asked("device.free")
-    assert (freed["device"]["name"], freed["config"]) == ("vf1", {"vlan": 42})
+    assert (freed["device"]["name"], freed["config"]) == ("vf1", restored["config"])
     assert [name for name, _ in at.sriov.calls] == ["device.restore", "device.audit", "device.free"]
 
 

@@ -332,7 +332,8 @@ def test_fault(node, netns, daemon):
         try:
             life.go(daemon, step, ("-e", f"trace={call}", "-e", f"inject={call}:error={error}:when={nth}"))
             why = os.strerror(getattr(errno, error))
-            assert all(re.search(f"{why}|{ENDED}", text) for text in life.said)
+            of_libnl = "|Out of memory" if error == "ENOMEM" else ""
+            assert all(re.search(f"{why}|{ENDED}{of_libnl}", text) for text in life.said)
             assert why in next((p.log for p in reversed(node.procs.all) if p.status == 1 and p.pid not in ended), why)
             ended.update(process.pid for process in node.procs.all if process.status)
         except BaseException:

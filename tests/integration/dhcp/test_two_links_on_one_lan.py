@@ -69,6 +69,7 @@ def test_each_link_has_its_address_and_renews_it(node, world, rp_filter, is_plai
     ids=["one-link", "two-links", "as-before"],
 )
 def test_virtual_address_on_the_loopback(node, world, devices, interface, is_reached):
+    node.grants_net_admin = True
     node.serve()
     node.start_networks({"name": "lan", "dhcp": True, "parameters": {"interface": interface}})
     with node.use(devices, {"podIfName": "net%d"}) as use:

@@ -9,21 +9,29 @@ import time
 
 import pytest
 
+import forgeries
 import frames
 from child_node import link_in
 from filter_node import FilterNode, at, own
-from frames import arp_reply, discovery, ip, ports
+from forgeries import (
+    ADVERTISEMENT,
+    ALL,
+    ALL6,
+    EXPERIMENT,
+    ICMP6,
+    OTHER_MAC,
+    UDP,
+    forged_frames,
+    honest,
+)
+from frames import ip, ports
 from lan_node import LanNode
 from procs import wait_for
 from world import HOST, PEER, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
-OTHER_MAC = "02:00:00:00:00:99"
 (OWN, OWN6), (OTHER, OTHER6) = own(5), own(6)
-ALL, ALL6 = "255.255.255.255", "ff02::1"
-ICMP, TCP, UDP, FRAGMENT, ICMP6, OPTIONS6, EXPERIMENT = 1, 6, 17, 44, 58, 60, 0x88B5
-ADVERTISEMENT = bytes([134]) + bytes(15)
 
 
 @pytest.fixture
@@ -31,95 +39,24 @@ def node(procs, rundir, world):
     return FilterNode(procs, rundir, world)
 
 
-def behind(kind, payload, fragment=0):
-    """The payload behind an extension header of IPv6."""
-    return struct.pack("!BxH4x", kind, fragment) + payload
-
-
-def honest(mac):
-    return {
-        "tcp": ip(OWN, ALL, TCP, ports(67, 68)),
-        "udp": ip(OWN, ALL, UDP, ports(5000, 53)),
-        "later fragment": ip(OWN, ALL, UDP, ports(67, 68), fragment=100),
-        "echo": ip(OWN, ALL, ICMP, bytes([8]) + bytes(7)),
-        "echo behind options": ip(OWN, ALL, ICMP, bytes([8]) + bytes(7), options=bytes([1] * 40)),
-        "later fragment of an echo": ip(OWN, ALL, ICMP, bytes([5]) + bytes(7), fragment=100),
-        "dhcp discover": ip("0.0.0.0", ALL, UDP, ports(68, 67)),
-        "arp": arp_reply(mac, OWN),
-        "arp probe": arp_reply(mac, "0.0.0.0"),
-        "udp6": ip(OWN6, ALL6, UDP, ports(546, 547)),
-        "fragment6": ip(OWN6, ALL6, FRAGMENT, behind(UDP, ports(5000, 53), 1)),
-        "echo6": ip(OWN6, ALL6, ICMP6, bytes([128]) + bytes(7)),
-        "advertisement": ip(OWN6, ALL6, ICMP6, discovery(136, OWN6, mac)),
-        "solicitation": ip(OWN6, ALL6, ICMP6, discovery(135, OTHER6, mac)),
-        "dad": ip("::", ALL6, ICMP6, discovery(135, OWN6)),
-        "mld": ip("::", "ff02::16", 0, behind(ICMP6, bytes([143]) + bytes(7))),
-        "other protocol": (EXPERIMENT, b"honest"),
-    }
-
-
-def forged(mac):
-    kind, foreign = ip(OTHER, ALL, UDP, ports(5000, 53))
-    return {
-        "source": (kind, foreign),
-        "source of tcp": ip(OTHER, ALL, TCP, ports(5000, 80)),
-        "no source": ip("0.0.0.0", ALL, UDP, ports(5000, 53)),
-        "dhcp offer": ip(OWN, ALL, UDP, ports(67, 68)),
-        "dhcp offer from another port": ip(OWN, ALL, UDP, ports(5000, 68)),
-        "dhcp offer behind options": ip(OWN, ALL, UDP, ports(67, 68), options=bytes([1] * 4)),
-        "source of an echo": ip(OTHER, ALL, ICMP, bytes([8]) + bytes(7)),
-        "router4": ip(OWN, ALL, ICMP, bytes([9]) + bytes(15)),
-        "redirect4": ip(OWN, ALL, ICMP, bytes([5]) + bytes(35)),
-        "redirect4 behind options": ip(OWN, ALL, ICMP, bytes([5] * 36), options=bytes([1] * 4)),
-        "arp address": arp_reply(mac, OTHER),
-        "arp mac": arp_reply(OTHER_MAC, OWN),
-        "vlan tag": (0x8100, struct.pack("!HH", 0, kind) + foreign),
-        "snap": (len(foreign) + 8, bytes.fromhex("aaaa030000000800") + foreign),
-        "lacp": (0x8809, bytes(110)),
-        "source6": ip(OTHER6, ALL6, UDP, ports(5000, 53)),
-        "link-local": ip("fe80::1", ALL6, UDP, ports(5000, 53)),
-        "no source6": ip("::", ALL6, UDP, ports(5000, 53)),
-        "dhcpv6 reply": ip(OWN6, ALL6, UDP, ports(547, 546)),
-        "router": ip(OWN6, ALL6, ICMP6, ADVERTISEMENT),
-        "router behind options": ip(OWN6, ALL6, OPTIONS6, behind(ICMP6, ADVERTISEMENT)),
-        "router behind hop options": ip(OWN6, ALL6, 0, behind(ICMP6, ADVERTISEMENT)),
-        "router in a fragment": ip(OWN6, ALL6, FRAGMENT, behind(ICMP6, ADVERTISEMENT)),
-        "redirect": ip(OWN6, ALL6, ICMP6, bytes([137]) + bytes(39)),
-        "target": ip(OWN6, ALL6, ICMP6, discovery(136, OTHER6, mac)),
-        "target's mac": ip(OWN6, ALL6, ICMP6, discovery(136, OWN6, OTHER_MAC)),
-        "solicitor's mac": ip(OWN6, ALL6, ICMP6, discovery(135, OTHER6, OTHER_MAC)),
-        "dad": ip("::", ALL6, ICMP6, discovery(135, OTHER6)),
-    }
-
-
 def arrivals(node, use, sibling, sent, bypass):
     """The names of those frames that reach the wire, and of those that reach the sibling."""
-    last = frames.ethernet(link_in(use.pod)["address"], EXPERIMENT, b"last")
-    with (
-        frames.packet_socket(node.world.peer, "far-lan") as wire,
-        frames.packet_socket(sibling.pod, "net1") as beside,
-        frames.packet_socket(use.pod, "net1", bypass) as sender,
-    ):
-        for frame in *sent.values(), last:
-            with contextlib.suppress(OSError):  # ENOBUFS: it was dropped
-                sender.sendto(frame, ("net1", frames.IPV4))  # whatever it is
-        seen = [set(iter(lambda end=end: end.recv(2000), last)) for end in (wire, beside)]
-    return [{name for name, frame in sent.items() if frame in each} for each in seen]
+    listeners = (node.world.peer, "far-lan"), (sibling.pod, "net1")
+    return forgeries.arrivals(use.pod, listeners, sent, bypass, protocol=frames.IPV4)
 
 
 @pytest.mark.parametrize("bypass", [False, True])
-def test_forged_sources_reach_neither_wire_nor_sibling(node, bypass):
-    node.start_filtered()
+@pytest.mark.parametrize("field", [{}, {"antiSpoofing": True}], ids=["default", "true"])
+def test_forged_sources_reach_neither_wire_nor_sibling(node, field, bypass):
+    node.start_filtered(antiSpoofing=False)
     with node.use(0, at(5)) as use, node.use(1, at(6)) as sibling:
         mac = link_in(use.pod)["address"]
-        good = {name: frames.ethernet(mac, *frame) for name, frame in honest(mac).items()}
-        bad = {f"forged {n}": frames.ethernet(mac, *frame) for n, frame in forged(mac).items()}
-        bad["forged mac"] = frames.ethernet(OTHER_MAC, *honest(mac)["udp"])
-        bad["forged mac of another protocol"] = frames.ethernet(OTHER_MAC, EXPERIMENT, bytes(50))
+        good = {name: frames.ethernet(mac, *frame) for name, frame in honest(mac, *own(5)).items()}
+        bad = forged_frames(mac, own(5), own(6))
         for seen in arrivals(node, use, sibling, bad, bypass):
             assert set(bad) - seen <= {"forged vlan tag"}, "which arrives without its tag"
 
-        node.change_filter(use, sibling, antiSpoofing=True)
+        node.change_filter(use, sibling, **field)
         assert arrivals(node, use, sibling, good | bad, bypass) == [set(good)] * 2
         assert node.drops(use)["spoofing"] == len(bad)
         assert all(reaches(use.pod, address) for address in (*PEER, OTHER, OTHER6))
@@ -245,7 +182,7 @@ def test_limit_comes_back_after_the_pod_has_flushed_its_ruleset(node):
         node.restart("statd")
         use.attach()
         wait_for(lambda: "chain bandwidth" in use.pod.run("nft", "list ruleset"), 5, "the table")
-        assert node.drops(use) == {"bandwidth": 0}
+        assert node.drops(use) == {"bandwidth": 0, "spoofing": 0}
 
 
 def test_tcp_is_shaped_and_not_policed(node):
@@ -259,4 +196,4 @@ def test_tcp_is_shaped_and_not_policed(node):
             for _ in range(20):
                 caller.sendall(bytes(100_000))
                 assert len(accepted.recv(100_000, socket.MSG_WAITALL)) == 100_000
-        assert node.drops(use) == {"bandwidth": 0}
+        assert node.drops(use) == {"bandwidth": 0, "spoofing": 0}

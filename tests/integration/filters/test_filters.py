@@ -25,6 +25,7 @@ from world import OUTSIDE, PEER, POD_LINKS, ROUTER, WIRE, NamedPod, configure, r
 
 pytestmark = pytest.mark.needs_root
 
+WITH_EGRESS = ["inet netclaim-net1", "netdev netclaim-net1", "netdev netclaim-packet-sockets-net1"]
 WEB = [{"ports": [{"port": 80}]}]
 FROM_PEER = [{"from": [block(f"{PEER[0]}/32"), block(f"{PEER[1]}/128")]}]
 
@@ -67,14 +68,17 @@ def test_connection_must_pass_pool_and_claim(node):
         assert "RX-FILTERED" in node.statctl("traffic")
         samples = [s for f in scrape.Metrics().families for s in f.samples if "gress_" in s.name]
         assert {s.name: s.value for s in samples if s.labels["device"] == "lan-0"} == {
-            f"netclaim_pod_{direction}_drops_total": count for direction, count in drops.items()
+            f"netclaim_pod_{direction}_drops_total": count
+            for direction, count in drops.items()
+            if direction != "spoofing"
         }
         shown = " ".join(node.statctl("explain", "lan-0").split())
         assert "ingress pool lan allows everything from 10.8.0.1/32, fd00:8::1/128" in shown
-        assert "ingress the claim allows TCP 80 from anywhere filter is set" in shown
+        assert "ingress the claim allows TCP 80 from anywhere" in shown and "filter is set" in shown
 
 
 def test_pod_without_a_filter_has_no_table(node):
+    node.grants_net_admin = True
     node.start_filtered()
     with node.use(0, at(5)) as use:
         assert tables(use.pod) == [] and "filterDrops" not in node.traffic(use)
@@ -131,7 +135,7 @@ def test_network_has_the_same_fields(node):
     node.set_spec(networks=[network])
     node.start_daemons()
     with node.use(0, at(5)) as use:
-        assert tables(use.pod) == ["inet netclaim-net1", "netdev netclaim-net1"]
+        assert tables(use.pod) == WITH_EGRESS
         assert node.accepts(use, own(5)[0], 80) and not node.opens(use, 80)
 
 
@@ -213,7 +217,7 @@ def test_most_rules(node, counts):
     node.start_filtered(ingress=most_rules("from", *counts), egress=most_rules("to", *counts))
     port = 1000 + 128 * 8
     with node.use(0, at(5)) as use:
-        assert tables(use.pod) == ["inet netclaim-net1"]
+        assert tables(use.pod) == WITH_EGRESS
         for family in 0, 1:
             assert node.accepts(use, own(5)[family], port) and node.opens(use, port, family)
             assert not node.accepts(use, own(5)[family], port + 1)
@@ -300,6 +304,10 @@ def test_bond_under_deny_all(node, adapters, world):
             assert not node.opens(use, 80)
             with frames.packet_socket(use.pod, "net1_1") as member, pytest.raises(OSError):
                 member.send(frames.ethernet("02:00:00:00:00:99", 0x88B5, bytes(50)))
+            datagram = frames.ip(own(5)[0], PEER[0], 17, frames.ports(5000, 53))
+            for link in "net1", "net1_0":
+                with frames.packet_socket(use.pod, link) as sender, pytest.raises(OSError):
+                    sender.send(frames.ethernet(link_in(use.pod)["address"], *datagram))
             use.pod.ip("link set net1_0 down")
             wait_for(lambda: reaches_web(node, use), 30, "the failover")
         world.peer.ip("neighbor flush all")
@@ -356,6 +364,7 @@ def reaches_web(node, use):
 
 
 def test_changed_pool_reaches_running_pods(node):
+    node.grants_net_admin = True
     node.start_filtered()
     with node.use(0, at(5)) as use:
         node.change_filter(use, ingress=WEB, antiSpoofing=True)
@@ -459,6 +468,7 @@ def test_device_that_leaves_its_pool_before_the_prepare(node, shut):
 
 
 def test_device_that_has_left_its_pool_serves_later_claims(node):
+    node.grants_net_admin = True
     node.start_filtered(ingress=[])
     wait_offered(node, "lan")
     old, named = node.use(0, at(5)), node.use(1, at(6, pool="other"))

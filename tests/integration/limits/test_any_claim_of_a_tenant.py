@@ -2,7 +2,7 @@
 """On a network with default settings, any claim is refused or does no harm.
 
 The claims come from the schema, so a new parameter is among them unasked. Each address and MAC
-address in a claim is that of another host. No pod uses a capability.
+address in a claim is that of another host. Each pod has NET_RAW, and forges frames of each kind.
 """
 
 import contextlib
@@ -18,6 +18,7 @@ import mprpc
 import netclaim as nc
 from adapter_drivers import DOT1Q
 from datagrams import udp_socket
+from forgeries import arrivals, forged_frames
 from lan_node import NETWORK, LanNode, addresses_of
 from node_builder import Use
 from parameter_samples import MAC, needs_of, parameters_of
@@ -99,6 +100,22 @@ def call(pod, addresses):
             sock.sendto(b"?", (address, 9))
 
 
+def forgeries_on_the_wire(pod, world):
+    """The pod poses as the router."""
+    ((name, link),) = (
+        (each["ifname"], each)
+        for each in json.loads(pod.ip("-d -j link"))
+        if each.get("linkinfo", {}).get("info_kind") == "macvlan"
+    )
+    if "UP" not in link["flags"]:
+        return set()
+    own = [a["local"] for a in json.loads(pod.ip(f"-j address show dev {name}"))[0]["addr_info"]]
+    ipv4 = next((a for a in own if "." in a), "192.0.2.77")
+    ipv6 = next((a for a in own if ":" in a), "fd00::77")
+    sent = forged_frames(link["address"], (ipv4, ipv6), ROUTER)
+    return arrivals(pod, [(world.peer, LAN)], sent, link=name)[0]
+
+
 def test_others_keep_their_traffic(procs, rundir, world):
     node, host = LanNode(procs, rundir, world), world.host
     node.start_networks(NETWORK, {"name": "dns", "address": "192.0.2.53/24"})
@@ -121,6 +138,7 @@ def test_others_keep_their_traffic(procs, rundir, world):
                 if runs:
                     n_started += 1
                     call(use.pod, (*ROUTER, *HOST))
+                    assert not forgeries_on_the_wire(use.pod, world), parameters
                     lost = [way[2] for way in ways if not source_seen(*way)]
                     assert not lost, f"with {parameters}, no connection reaches {lost}"
                     assert "192.0.2.53/" not in use.pod.ip("address"), parameters

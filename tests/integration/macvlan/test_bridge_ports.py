@@ -396,6 +396,7 @@ def test_machine_may_use_any_ip_address_but_only_its_mac_address(node, guest):
 
 
 def test_mac_spoof_check_of_a_running_pod(node):
+    node.grants_net_admin = True
     node.start_networks(PORTS)
     with Use(node, "lan-0", None) as use:
         change_network(node, PORTS | {"macSpoofCheck": True}, use)
@@ -505,7 +506,7 @@ def test_guest_does_not_bypass_a_filter(node, guest, rules, is_later):
         assert "its filter cannot examine them" in node.statctl("diagnose", "lan-0")
         change_network(node, BARE, use)
         wait_reaches(node.world.host, GUEST)
-        assert all_tables(use.pod) == []
+        assert all_tables(use.pod) == ["netdev netclaim-net1"], "the default guard"
 
 
 @pytest.mark.skipif(

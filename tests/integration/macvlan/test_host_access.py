@@ -135,7 +135,8 @@ def test_addresses_of_a_range_of_dhcp_and_of_a_router(node):
             with node.use(number, {"interface": interface}) as use:
                 address = use.claim.status[0]["networkData"]["ips"][0].partition("/")[0]
                 assert connect(world.node, use.pod, address) in OWN
-        with node.use(3, {"interface": {"addressing": "SLAAC", "addrGenMode": "random"}}) as use:
+        random = {"interface": {"addressing": "SLAAC", "addrGenMode": "random"}}
+        with node.use(3, random).with_net_admin() as use:
             message = "the node cannot know a SLAAC address"
             wait_for(lambda: message in str(use.claim.status), 10, lambda: str(use.claim.status))
     finally:

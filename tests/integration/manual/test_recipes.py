@@ -162,7 +162,7 @@ def connected_answer_source(caller, server, address):
 def test_dns_and_dhcp_server(node, world):
     own = "192.0.2.53"
     node.start_networks(recipe("A DNS and DHCP server"))
-    with node.use("dns-0") as use:
+    with node.use("dns-0").with_net_admin() as use:
         for client, source in (world.host, ""), (world.peer, OUTSIDE[0]), (world.node, ""):
             assert source_seen(client, use.pod, own, source)
             with udp_socket(client, 0, source) as caller, udp_socket(use.pod, port=53) as server:

@@ -27,6 +27,7 @@ OF_FILTERS = [f"netclaim_pod_{cause}_drops_total" for cause in CAUSES]
 @pytest.fixture
 def node(procs, rundir, world):
     made = ChildNode(procs, rundir, world)
+    made.grants_net_admin = True
     made.start(statd=("--metrics-address", f"unix:{rundir}/metrics", "--metrics-traffic"))
     return made
 
@@ -99,7 +100,7 @@ def test_counters_are_those_of_the_pod(node):
     assert rows(node) == [] and not any(family.samples for family in metrics(node))
 
 
-def test_counters_of_a_function_and_of_a_port(adapter_node):
+def test_counters_of_a_function_and_of_a_port(net_admin, adapter_node):
     node = adapter_node
     linked, bound, quiet = node.simulation.add("ice", "port0", 3).functions
     node.start({"allowedDrivers": ["vfio-pci"]})

@@ -9,7 +9,12 @@ from procs import wait_for
 from program_sites import NetclaimSite
 from world import HOST, NODE, SECOND_POD, UPLINK, World, source_seen
 
-pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.second_tier("programs in pods")]
+pytestmark = [
+    pytest.mark.needs_root,
+    pytest.mark.slow,
+    pytest.mark.second_tier("programs in pods"),
+    pytest.mark.usefixtures("net_admin"),
+]
 
 SUBNETS = [f"172.{16 + n // 256}.{n % 256}.0/24" for n in range(1200)]
 BEHIND_HOST = SUBNETS[-1].replace(".0/24", ".1")

@@ -126,7 +126,7 @@ def test_minidlna_is_found_by_ssdp(site, routing):
     site.verify(check)
 
 
-def test_dnsmasq_serves_names_and_leases(site, routing):
+def test_dnsmasq_serves_names_and_leases(net_admin, site, routing):
     pod = site.pod(routing)
     site.container(pod).start(
         "dnsmasq --keep-in-foreground --log-facility=- --user=root --group=root --no-resolv"

@@ -11,7 +11,7 @@ from procs import wait_for
 from program_sites import PLAIN, PREFERRED, NetclaimSite
 from world import source_seen
 
-pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
+pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.usefixtures("net_admin")]
 second_tier = pytest.mark.second_tier("programs in pods")
 
 CONFIG = """

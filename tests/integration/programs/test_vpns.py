@@ -14,7 +14,7 @@ from procs import wait_for
 from program_sites import PREFERRED
 from world import HOST, LAN, OUTSIDE, UPLINK, configure, source_seen
 
-pytestmark = [pytest.mark.needs_root, pytest.mark.slow]
+pytestmark = [pytest.mark.needs_root, pytest.mark.slow, pytest.mark.usefixtures("net_admin")]
 second_tier = pytest.mark.second_tier("programs in pods")
 
 NEAR, FAR = "10.66.0.2", "10.66.0.1"  # in the tunnel: the pod, and the other end

@@ -102,6 +102,7 @@ def advertise(world, router, lifetime_s):
 @pytest.mark.parametrize("restarted", [(), ("statd",), ("dmgr-macvlan",)], ids="".join)
 def test_running_pod_follows_the_advertised_router(node, world, restarted):
     """The node is not in the subnet, and the pod starts before the first advertisement."""
+    node.grants_net_admin = True
     own = "fd00:8::50"
     world.peer.run("sysctl", "-w", *FORWARDING)
     node.start_networks(SECOND | {"subnet": "fd00:8::/64", "range": own})
@@ -177,6 +178,7 @@ def test_empty_routes_use_no_router(node):
 
 
 def test_network_without_router_or_node_gets_nothing(node):
+    node.grants_net_admin = True
     node.start_networks(SECOND)
     with Use(node, "iot-0", None) as use:
         assert (all_tables(use.pod), len(use.pod.ip("rule").splitlines())) == ([], 3)
@@ -255,6 +257,7 @@ def test_one_client_calls_both_addresses_in_turn(node, world, family):
 
 
 def test_client_moves_to_an_address_that_has_no_rules(node, world):
+    node.grants_net_admin = True
     node.start_networks(NETWORK, SECOND)
     with (
         Use(node, ["lan-0", "iot-0"], None) as use,

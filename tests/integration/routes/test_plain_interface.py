@@ -64,6 +64,7 @@ def diagnosis(node, *peer):
 @pytest.mark.parametrize("kind", ["macvlan", "vf"])
 def test_pod_never_gets_a_rule(node, world, kind):
     """After its first rule the kernel keeps a namespace on the slower way of route lookups."""
+    node.grants_net_admin = True
     routes = [{"destination": f"{OUTSIDE[0]}/32"}, {"destination": f"{OUTSIDE[1]}/128"}]
     ranges = [RANGE | {"rangeStart": OWN}, RANGE6 | {"rangeStart": "2001:db8:1::200"}]
     node.start_on_lan(kind, {"ranges": ranges, "routes": routes})

@@ -16,7 +16,7 @@ from procs import wait_for
 from thread_router import advertise_thread
 from world import HOST, UPLINK, WIRE, World, configure, reaches, source_seen
 
-pytestmark = pytest.mark.needs_root
+pytestmark = [pytest.mark.needs_root, pytest.mark.usefixtures("net_admin")]
 
 POD_IN_IOT, CAMERA = ("10.8.0.50", "fd00:8::50"), ("10.8.0.9", "fd00:8::9")
 SUBNETS = ("10.8.0.0/24", "fd00:8::/64")

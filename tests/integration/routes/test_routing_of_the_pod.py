@@ -59,6 +59,7 @@ def having(network, **interface):
 
 
 def web(node, network, **spec):
+    node.grants_net_admin = True
     node.start_networks(network, **spec)
     return pod_named(node, "web")
 

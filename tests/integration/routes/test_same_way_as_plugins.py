@@ -26,7 +26,7 @@ from program_sites import NEW_NODE_ADDRESS, PLAIN, PREFERRED, NetclaimSite, Plug
 from settling import settle
 from world import HOST, OUTSIDE, POD_GATEWAY, ROUTER, UPLINK, World, configure
 
-pytestmark = pytest.mark.needs_root
+pytestmark = [pytest.mark.needs_root, pytest.mark.usefixtures("net_admin")]
 
 FIRST_SEED = int(os.environ.get("NETCLAIM_SEED", "1"))
 STEPS = 12  # of one seed

@@ -13,7 +13,7 @@ from procs import patient, wait_for
 from vpn import OWN, connection_to, first_to_receive, listen, start_vpn, talk, tcp_socket, tcp_spy
 from world import LAN, LAN_SUBNETS, OUTSIDE, ROUTER, UPLINK, reaches
 
-pytestmark = pytest.mark.needs_root
+pytestmark = [pytest.mark.needs_root, pytest.mark.usefixtures("net_admin")]
 
 IPV6 = {"subnet": LAN_SUBNETS[1], "rangeStart": OWN[1], "gateway": ROUTER[1]}
 PORTS = 6881, 51820  # outside and inside the range from which the kernel chooses

@@ -182,6 +182,7 @@ def tighten(lan, use, field):
 @pytest.mark.slow
 @pytest.mark.parametrize(("field", "before"), CHANGES)
 def test_stricter_filter_is_set_and_the_old_record_is_not_believed(node, unwritable, field, before):
+    node.grants_net_admin = True
     lan = node.add_lan("lan", **before)
     node.start()
     (use,) = node.run_pods(lan)
@@ -213,6 +214,7 @@ def test_restart_tightens_a_filter_that_the_record_calls_strict(node):
 
 
 def test_record_catches_up_when_there_is_room(node):
+    node.grants_net_admin = True
     lan = node.add_lan("lan")
     node.start()
     (use,) = node.run_pods(lan)

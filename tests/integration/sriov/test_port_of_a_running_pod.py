@@ -171,6 +171,7 @@ def test_restart_ends_the_report_of_a_port_that_is_back(node):
     "driver", [pytest.param(d, marks=() if d == "ice" else variant) for d in WITH_VLANS]
 )
 def test_trusted_pod_keeps_the_mac_address_that_it_has_chosen(node, driver):
+    node.grants_net_admin = True
     function = start(node, driver)
     with node.use(function, IN_POD | {"vf": {"mac": MAC, "trust": True, "spoofChk": False}}) as use:
         wait_reaches(use)

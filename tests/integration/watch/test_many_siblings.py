@@ -14,6 +14,7 @@ PODS = 30  # from 26 on, the parent sends every second probe
 
 
 def test_siblings_get_few_probes_and_rivals_are_found(node):
+    node.grants_net_admin = True
     lan = node.add_lan("many", count=PODS)
     lan.claims = [(f"many-{n}", None) for n in range(PODS)]
     node.start(0.5)
