@@ -96,7 +96,7 @@ rules:
       - "kube\x2dsystem"
     verbs:
       - get
-  # restore: the pods of the node (fieldSelector=spec.nodeName=NODE) and their claims; ports that a claim names.
+  # restore: the pods of the node (fieldSelector=spec.nodeName=NODE) and their claims; a pod's capabilities and named ports.
   # statd lists them as the node of its token, which sees no others. Before Kubernetes 1.36, also apply all-pods.yaml
   - apiGroups:
       - ""

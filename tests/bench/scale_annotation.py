@@ -88,7 +88,7 @@ def annotation(comparison):
         f"{n_pods} pods that ask in each way, one at a time",
         ["", "by a limit", "by the annotation", "goal"],
         [
-            ["reads of statd for a pod", *reads, "1 more"],
+            ["reads of statd for a pod", *reads, "no more"],
             ["from the attach to network-status, median, ms", None, median(delays), None],
             ["the longest, ms", None, max(delays), 1000],
         ],

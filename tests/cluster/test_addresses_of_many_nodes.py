@@ -53,7 +53,8 @@ def test_pod_costs_two_writes(real_node, played, world):
         node.hook.call("claim.unprepare", node.ref(start_pod(f"p{number}")))
         node.wait_status_written()
         cluster.delete_pod(node.namespace, f"p{number}")
-    writes = [c.resource for c in cluster.calls(ACCOUNT, since) if c.verb not in ("get", "watch")]
+    reads = "get", "list", "watch"
+    writes = [c.resource for c in cluster.calls(ACCOUNT, since) if c.verb not in reads]
     assert len(writes) == 2 * 5, writes
     node.hook.call("claim.unprepare", node.ref(first))
     wait_for(lambda: in_use() == [], 10, "the report of the last address")

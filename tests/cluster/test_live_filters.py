@@ -40,8 +40,8 @@ def test_running_pod_follows_its_network(cluster, procs, rundir, world):
 
     with sender:
         netclaim.patch_config({"networks": [NETWORK | {"egress": []}]})
-        wait_for(lambda: tables(pod), 20, "the filter")
+        wait_for(lambda: "inet netclaim-net1" in tables(pod), 20, "the filter")
         assert not may_send()
         netclaim.patch_config({"networks": [NETWORK]})
         wait_for(may_send, 20, "the end of the filter")
-    assert not tables(pod)
+    wait_for(lambda: tables(pod) == ["netdev netclaim-net1"], 20, "the default guard alone")
