@@ -327,6 +327,9 @@ def test_fault(node, netns, daemon):
               for error in ERRORS.get(call, "").split() for nth in seen]
     ended = set()
     assert len(faults) > 80  # a sanitized netnsd, which sets up no sandbox, has about 95
+    # At the end of each child, libuv's handler of SIGCHLD writes to a pipe that is its lock. Such a write cannot fail, and strace
+    # cannot tell it from the others.
+    faults = [fault for fault in faults if (daemon, fault[1]) != ("netnsd", "write")]
     for step, call, error, nth in faults[::SAMPLE]:
         life = Life(node, netns)
         try:
