@@ -202,7 +202,7 @@ static void reply_or_kill(struct rpc_call *call, pid_t pid, int fd, const int *r
 	struct err err;
 	int rc;
 
-	if (recv(fd, NULL, 0, MSG_DONTWAIT | MSG_PEEK) >= 0) {
+	if (recv(fd, NULL, 0, MSG_DONTWAIT | MSG_PEEK) >= 0 || errno != EAGAIN) {
 		rc = read_answer(fd, method->result, result, &err);
 	} else {
 		(void)kill(pid, SIGKILL);
