@@ -102,7 +102,8 @@ static void explain_guard(const struct alloc_row *row, const struct pool_status 
 	const struct manager_type *manager = manager_type_parse(row->manager);
 	const bool is_asked = row->filter && row->filter->anti_spoofing.v == GUARDS_ALL;
 
-	if (row->unguarded && row->filter && row->filter->rules.set)
+	if (row->unguarded &&
+		(row->config->packets.egress.v || (pool && pool->packets.egress.v)))
 		output_field("frames", TINT_BAD, "egress does not bind packet sockets: %s",
 			row->unguarded);
 	if (is_asked || !manager || manager->kinds == KIND_LINK ||

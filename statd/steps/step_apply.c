@@ -23,7 +23,7 @@
 #include "statd/upkeep/tables.h"
 
 #define SETTING_FILTER   "setting its filter"
-/* They are attached to the link itself. */
+/* The chains of these tables are attached to the link itself. */
 #define TABLES_WITH_HOOK (TABLE_BIT(POD_TABLE_GUARD) | TABLE_BIT(POD_TABLE_FRAMES))
 
 static void set_problem(

@@ -84,7 +84,7 @@ def forged_frames(mac, own, other):
 def arrivals(pod, listeners, sent, bypass=False, link="net1", protocol=None):
     """For each namespace and link, the names of those frames of the pod that reach it.
 
-    protocol: what the socket tells the kernel of each frame, instead of the truth.
+    protocol: the Ethernet type that is passed to the kernel, instead of each frame's own.
     """
     mac = pod.links()[link]["address"]
     last = ethernet(mac, *arp_request(mac, "0.0.0.0", "198.51.100.99"))  # passes every filter
