@@ -125,24 +125,37 @@ def in_new_pod(node, life):
     return took
 
 
-def plugins(report, chosen):
-    network = {"name": "lan", "parent": PARENT, "subnet": LAN["subnet"], "range": "192.0.2.200-239"}
-    with parent_on_lan(), Node(directory=chosen.dir, build=procs.BUILD) as node:
-        ip(f"route add default via 192.0.2.1 dev {PARENT}")
+@contextlib.contextmanager
+def node_of_readme(directory, build, addresses):
+    network = {"name": "lan", "parent": PARENT, "subnet": LAN["subnet"], "range": addresses}
+    with Node(directory=directory, build=build) as node:
         node.configure(nc.config({}, []) | {"spec": {"networks": [network]}})
         node.daemon_names = daemons_with("dmgr-macvlan")
         node.start()
-        lives = [
-            in_new_pod(node, life_by_plugins) | in_new_pod(node, life_with_sandbox)
-            for _ in range(min(chosen.reps, 100))
-        ]
+        yield node
+
+
+def plugins(report, chosen):
+    with parent_on_lan(), contextlib.ExitStack() as stack:
+        ip(f"route add default via 192.0.2.1 dev {PARENT}")
+        node = stack.enter_context(node_of_readme(chosen.dir, procs.BUILD, "192.0.2.200-219"))
+        old_build = releases.last().build
+        old = stack.enter_context(node_of_readme(chosen.dir, old_build, "192.0.2.220-239"))
+        lives, old_lives = [], []
+        for _ in range(min(chosen.reps, 100)):
+            lives.append(in_new_pod(node, life_by_plugins) | in_new_pod(node, life_with_sandbox))
+            old_lives.append(in_new_pod(old, life_with_sandbox))
+
+    def sums(of, calls):
+        return [sum(life[call] for call in calls) for life in of]
 
     def rows_of(command, together, *calls):
         base = f"{command} of macvlan and host-local"
         return [
-            (base, [life[command] for life in lives], None),
-            (together, [sum(life[call] for call in calls) for life in lives], base),
-            *((f"  {call}", [life[call] for life in lives], base) for call in calls),
+            (base, sums(lives, [command]), None),
+            (together, sums(lives, calls), base),
+            *((f"  {call}", sums(lives, [call]), base) for call in calls),
+            (f"the same with {releases.LAST}", sums(old_lives, calls), base),
         ]
 
     rows = rows_of("ADD", "prepare and RunPodSandbox, 100 ms apart", "prepare", "RunPodSandbox")
