@@ -613,14 +613,46 @@ static void put_key(struct buf *keys, struct ip number, size_t size)
 	buf_put(keys, (const char *)halves + sizeof(halves) - size, size);
 }
 
+/* Whether the keys from first to last are those that have first under the mask. */
+static bool is_prefix(const uint8_t *first, const uint8_t *last, size_t size, uint8_t *ret_mask)
+{
+	bool is_past_prefix = false;
+
+	for (size_t i = 0; i < size; i++) {
+		const unsigned free_bits = first[i] ^ last[i];
+
+		if (first[i] & free_bits || free_bits & (free_bits + 1) ||
+			(is_past_prefix && free_bits != UINT8_MAX))
+			return false;
+		is_past_prefix |= free_bits != 0;
+		ret_mask[i] = (uint8_t)~free_bits;
+	}
+	return true;
+}
+
+/* The kernel evaluates a comparison and a mask of four bytes without a call, and a range with three: nft_do_chain(). A mask
+ * changes the register, so only the rule's last comparison, which is of the kind NFT_RANGE_EQ, may have one. */
 static void compare_span(
 	struct nft *nft, enum nft_range_ops op, struct ip_span span, size_t size)
 {
-	struct nftnl_expr *e = add_expression(nft, "range");
 	cleanup_buf struct buf ends = BUF_INIT;
+	uint8_t mask[KEY_MAX];
+	struct nftnl_expr *e;
 
 	put_key(&ends, span.first, size);
 	put_key(&ends, span.last, size);
+	if (ip_compare(span.first, span.last) == 0) {
+		nft_compare(
+			nft, op == NFT_RANGE_EQ ? NFT_CMP_EQ : NFT_CMP_NEQ, ends.data, size);
+		return;
+	}
+	if (op == NFT_RANGE_EQ &&
+		is_prefix((uint8_t *)ends.data, (uint8_t *)ends.data + size, size, mask)) {
+		nft_mask(nft, mask, size);
+		nft_compare(nft, NFT_CMP_EQ, ends.data, size);
+		return;
+	}
+	e = add_expression(nft, "range");
 	nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_SREG, NFT_REG_1);
 	nftnl_expr_set_u32(e, NFTNL_EXPR_RANGE_OP, op);
 	(void)nftnl_expr_set(e, NFTNL_EXPR_RANGE_FROM_DATA, ends.data, (uint32_t)size);
@@ -659,11 +691,11 @@ void nft_in_spans(struct nft *nft, struct nft_spans *spans)
 		nft_in_set(nft, &spans->set);
 		return;
 	}
-	compare_span(nft, NFT_RANGE_EQ, (struct ip_span){v[0].first, v[n - 1].last}, size);
 	for (size_t i = 1; i < n; i++)
 		compare_span(nft, NFT_RANGE_NEQ,
 			(struct ip_span){ip_after(v[i - 1].last, 1), ip_before(v[i].first)},
 			size);
+	compare_span(nft, NFT_RANGE_EQ, (struct ip_span){v[0].first, v[n - 1].last}, size);
 }
 
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst)

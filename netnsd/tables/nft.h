@@ -119,7 +119,7 @@ void nft_compare(struct nft *nft, enum nft_cmp_ops op, const void *value, size_t
 void nft_compare_number(struct nft *nft, enum nft_cmp_ops op, unsigned value, size_t size);
 void nft_in_set(struct nft *nft, const struct nft_set *set);
 void nft_not_in_set(struct nft *nft, const struct nft_set *set);
-/* spans must not be empty. */
+/* spans must not be empty. The loaded value may be changed. */
 void nft_in_spans(struct nft *nft, struct nft_spans *spans);
 /* burst is in packets, or in bytes beyond those of one second. */
 void nft_over_rate(struct nft *nft, enum nft_limit_type unit, uint64_t per_s, uint32_t burst);
