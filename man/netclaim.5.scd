@@ -1279,7 +1279,8 @@ _interfaceSysctlIPv4_ (map of up to 128)
 	name: _arp\_filter_, not _net.ipv4.conf.net1.arp\_filter_.
 
 	netclaim sets the following sysctls unless they are given here. It turns off _forwarding_ and _route\_localnet_,
-	see *Forwarding*. For an interface with addresses, it always sets _arp\_notify_. It turns off _accept\_ra_ if all
+	see *Forwarding*. It sets _use\_tempaddr_ and _addr\_gen\_mode_ to 0, so that a pod inherits no random addresses from its node.
+	For an interface with addresses, it always sets _arp\_notify_. It turns off _accept\_ra_ if all
 	addresses are of IPv4, and _autoconf_ if one is of IPv6. It sets _ra\_defrtr\_metric_, or _accept\_ra\_defrtr_ if the interface must
 	have no default route. With IPv6 it sets _disable\_ipv6_, _ndisc\_notify_, _router\_solicitation\_delay_
 	and _accept\_dad_. With SLAAC it sets _accept\_ra_, _autoconf_ and _router\_solicitation\_interval_.
@@ -2131,7 +2132,7 @@ With _antiSpoofing_, a device may send only from these addresses:
 
 - its own MAC address, or the MAC address of a member of its bond;
 - the IP addresses that netclaim has given to the device, or to the pod's other devices of the same network or parent and the same VLAN;
-- those of the pod's other devices in the same subnet, unless a claim has chosen them;
+- those of the pod's other devices in the same subnet; if a claim has chosen them, only with the same VLAN and _addressSpace_;
 - the destinations of its _neighbors_ that have _proxy: true_;
 - its link-local address and its SLAAC addresses.
 

@@ -115,6 +115,15 @@ static void add_defaults(struct netns_sysctl *to, const struct device_config *c)
 		add_default(to, c, SYSCTL_IPV6, "accept_dad", "0");
 }
 
+/* With devconf_inherit_init_net, the node's choice would give the link addresses that its guard cannot foresee. */
+static void add_no_random_addresses(struct netns_sysctl *to, const struct device_config *c)
+{
+	add_default(to, c, SYSCTL_IPV6, "use_tempaddr", "0");
+	if (!config_interface(c)->addr_gen_mode.set &&
+		!strmap_get(&c->sysctl_ipv6, "stable_secret"))
+		add_default(to, c, SYSCTL_IPV6, "addr_gen_mode", "0");
+}
+
 static void add_map(
 	struct netns_sysctl *to, enum sysctl_family family, const struct strmap *map)
 {
@@ -155,6 +164,7 @@ void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
 		add_default(ret, c, SYSCTL_IPV4, "forwarding", "0");
 		add_default(ret, c, SYSCTL_IPV6, "forwarding", "0");
 		add_default(ret, c, SYSCTL_IPV4, SYSCTL_LOCALNET, "0");
+		add_no_random_addresses(ret, c);
 	}
 	add_defaults(ret, c);
 	if (link_refuses_autoconf(c))

@@ -8,18 +8,22 @@ import pytest
 
 import frames
 import mprpc
+import netclaim as nc
 from child_node import link_in
 from dhcpd import Dhcpd
 from filter_node import block
 from forgeries import EXPERIMENT, arrivals, forged_frames
 from lan_node import NETWORK, LanNode, addresses_of, way
 from node_builder import Use
+from procs import wait_for
 from small_kernel import restart_without
-from world import HOST, LAN, OUTSIDE, ROUTER, reaches, source_seen
+from thread_router import advertise_thread
+from world import HOST, LAN, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
 UDP = 17
+SLAAC = {"accept_ra": "2", "autoconf": "1", "accept_dad": "0"}
 
 
 @pytest.fixture
@@ -200,6 +204,72 @@ def test_two_networks_in_one_subnet(node, claim):
         for address in "192.0.2.200", "192.0.2.210":
             assert address in use.pod.ip("address")
             assert source_seen(node.world.host, use.pod, address)
+
+
+CHOSEN = {"a": "10.77.0.5", "b": "10.77.0.6"}
+
+
+def use_on_two_parents(node, both=None, second=None):
+    """A pod with net1 and net2 in one subnet, whose claim has chosen the addresses."""
+    node.world.cable("second", LAN)
+    node.world.node.ip("link set second up")
+    subnet = {"subnet": "10.77.0.0/24"} | (both or {})
+    node.start_networks(
+        subnet | {"name": "a", "range": "10.77.0.200-209"},
+        subnet | {"name": "b", "range": "10.77.0.210-219", "parent": "second"} | (second or {}),
+    )
+    use = Use(node, [], None)
+    use.claim.object["status"]["allocation"]["devices"] = {
+        "results": [nc.result(f"{name}-0", name) for name in CHOSEN],
+        "config": [
+            nc.opaque({"interface": {"addresses": [f"{address}/24"]}}, [name])
+            for name, address in CHOSEN.items()
+        ],
+    }
+    use.claim.write()
+    return use
+
+
+@pytest.mark.parametrize("router", [{}, {"gateway": "10.77.0.1"}], ids=["no-router", "router"])
+def test_chosen_addresses_on_two_parents_of_one_lan(node, world, router):
+    world.host.ip(f"address add 10.77.0.9/24 dev {UPLINK}")
+    with use_on_two_parents(node, router) as use:
+        for address in CHOSEN.values():
+            assert source_seen(world.host, use.pod, address)
+
+
+@pytest.mark.parametrize(
+    "other_lan",
+    [{"addressSpace": "b"}, pytest.param({"vlan": 7}, marks=pytest.mark.in_vm)],
+    ids=["space", "vlan"],
+)
+def test_chosen_address_stays_on_its_lan(node, world, other_lan):
+    with use_on_two_parents(node, second=other_lan) as use:
+        mac = link_in(use.pod)["address"]
+        sent = {
+            address: frames.ethernet(mac, *frames.arp_request(mac, address, "10.77.0.9"))
+            for address in CHOSEN.values()
+        }
+        assert arrivals(use.pod, [(world.peer, LAN)], sent) == [{CHOSEN["a"]}]
+
+
+@pytest.mark.parametrize("inherited", ["use_tempaddr=2", "addr_gen_mode=3"])
+def test_random_addresses_of_the_node_are_not_inherited(node, world, inherited):
+    """With devconf_inherit_init_net, a new sandbox has the node's IPv6 defaults."""
+    node.start_networks(NETWORK | {"parameters": {"interfaceSysctlIPv6": SLAAC}})
+    world.host.ip(f"address add fd11:1::9/64 dev {UPLINK} nodad")
+    use = Use(node, "lan-0", None)
+    use.pod = world.pod()
+    use.pod.run("sysctl", "-w", f"net.ipv6.conf.default.{inherited}")
+    with use:
+
+        def has_address():
+            advertise_thread(world.host)
+            return "fd11:1:" in use.pod.ip("address show net1 -tentative")
+
+        wait_for(has_address, 10, "an address from the advertisement")
+        assert source_seen(use.pod, world.host, "fd11:1::9")
+        assert '"spoofing": 0' in node.statctl("traffic", "-o", "json")
 
 
 def test_pod_starts_on_a_kernel_without_the_hook(node):
