@@ -122,7 +122,8 @@ void config_object_use_saved(struct config_object *o)
 }
 
 /* The saved configuration with the ranges and the addresses of Services that a refused object has. Another node may have got the
- * ranges that the object no longer has. */
+ * ranges that the object no longer has. The status has no whole ranges of the saved one, so after a reboot those of the refused
+ * object let pods keep addresses outside the node's part. */
 static json_t *with_present_addresses(const json_t *saved, const json_t *refused)
 {
 	json_auto_t *newer = spec_with_address_pools(json_object_get(refused, "spec")),
@@ -130,7 +131,8 @@ static json_t *with_present_addresses(const json_t *saved, const json_t *refused
 	json_t *pools = address_pools_with_parts(json_object_get(older, "addressPools"), json_object_get(newer, "addressPools"));
 	json_t *result = json_deep_copy(saved);
 
-	(void)json_object_set_new(json_object_get(result, "metadata"), "annotations", annotations_to_save(refused, saved));
+	(void)json_object_set_new(json_object_get(result, "metadata"), "annotations",
+		annotations_to_save(refused, find_annotation(saved, ANNOTATION_RANGES) ? saved : refused));
 	if (pools && json_object_set_new(older, "addressPools", pools) == 0)
 		(void)json_object_set(result, "spec", older);
 	return result;

@@ -19,11 +19,23 @@ FIRST = int(os.environ.get("NETCLAIM_SEED", "1"))
 SHORT_STEPS = 60
 LONG_WALKS, LONG_STEPS = 8, 125
 
-# The steps that show a fault of release 0.6.0, and what the walk says there.
+# The steps that show a fault of an earlier release, and what the walk says there.
 FAULTS = {
     "mistake-and-reboot": (
         [("create", "web", "lan", "n1"), ("mistake", "new network", "lan"), ("blackout",)],
         "web does not start on n1: statd is not ready",
+    ),
+    "address-outside-the-part-and-mistake": (
+        [
+            ("create", "old", "dns", "n1"),
+            ("create", "waiting", "dns", "n1"),
+            ("shut_down", "n1"),
+            ("boot", "n1"),
+            ("stop_operator",),
+            ("spoil_node_config", "n1"),
+            ("reboot", "n1"),
+        ],
+        "old does not start on n1: network dns has no free IPv4 address",
     ),
     "move-and-reboot": (
         [
