@@ -186,7 +186,7 @@ fuzz: test-deps
 	tests/fuzz/fuzz.sh build/fuzz
 
 crashwalk: test-deps
-	+$(MAKE) --no-print-directory -j$(JOBS) all
+	+$(MAKE) --no-print-directory -j$(JOBS) all $(O)/tests/bench/dmgr-standin
 	NETCLAIM_BUILD=$(O) tests/crash/crashwalk.sh $(CRASHWALK_ARGS)
 
 modelwalk: test-deps

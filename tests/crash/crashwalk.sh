@@ -1,11 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
-# crashwalk.sh [ARGS of crash_walk.py]: the crash walk where there are dummy links, on this machine or
-# else in the test VM; with --manager rxqueue always on this machine; with --manager sriov, leases or netkit in VMs, whose
+# crashwalk.sh [ARGS of crash_walk.py]: the crash walk on this machine, with ifb links if its kernel has no dummy ones.
+# With --manager bond it runs in the test VM; with sriov, leases or netkit in several VMs, whose
 # adapters have virtual functions or queues to lease: a VM has one set of them and much to wait for, so several share
 # the walks (NETCLAIM_VMS=4). NETCLAIM_BUILD says which build. All of it takes
-# the better part of an hour in a VM without KVM, and more with virtual functions; --every and --offset take a part,
-# --containerd another runtime.
+# hours in a VM without KVM; --every and --offset take a part, --containerd another runtime.
 set -euo pipefail
 tests=$(dirname "$(dirname "$(realpath "$0")")")
 # an absolute path stays one
@@ -24,7 +23,7 @@ fi
 [[ " $*" != *" --manager"[=\ ]rdma* ]] || "$tests/vm/fetch-workloads.sh"
 walk=(env PYTHONDONTWRITEBYTECODE=1 "NETCLAIM_BUILD=$build" "$interpreter" "$tests/crash/crash_walk.py" --jobs "$jobs" "$@")
 
-if [[ " $*" = *" --manager"[=\ ]@(rxqueue|vfio|guid|macvlan)* ]] || { ! $needs_adapter && [[ " $*" != *" --manager"[=\ ]bond* ]] && unshare --net ip link add type dummy 2>/dev/null; }; then
+if ! $needs_adapter && [[ " $*" != *" --manager"[=\ ]bond* ]]; then
 	exec "${walk[@]}"
 fi
 # in_vm COMMAND...: with one processor for one job. Two would spin for each other whenever one waits for a real one.
