@@ -274,6 +274,13 @@ def test_a_peer_that_does_not_read(netclaim, query):
     assert netclaim.status()["version"], "others are served meanwhile"
 
 
+@pytest.fixture
+def small_quarantine(monkeypatch):
+    """The address sanitizer would keep 256 MiB of freed memory."""
+    monkeypatch.setenv("ASAN_OPTIONS", "quarantine_size_mb=1", prepend=":")
+
+
+@pytest.mark.usefixtures("small_quarantine")
 @pytest.mark.parametrize("sock", ["query.sock", "front.sock"])
 def test_short_answers_that_are_not_read(netclaim, sock):
     """Each takes more memory than its bytes."""

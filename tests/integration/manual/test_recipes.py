@@ -270,6 +270,7 @@ def as_master(pod, address):
 
 
 @pytest.mark.second_tier("recipes")
+@pytest.mark.usefixtures("net_admin")
 def test_virtual_address(node, world):
     virtual = "192.0.2.240"
     node.start_networks(recipe("A virtual address"))

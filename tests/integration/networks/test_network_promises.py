@@ -127,8 +127,12 @@ def test_filter_change_that_is_interrupted_and_undone(node):
     start(node, closed)
     with Use(node, "lan-0", None) as use:
         (address,) = addresses_of(use.pod)
-        was_open, is_done = [], False
-        while not is_done:
+
+        def is_open():
+            return "5432" in use.pod.run("nft", "-n", "list", "ruleset")
+
+        was_open = []
+        while was_open.count(True) < 2:
             node.change_spec(networks=[opened])
             message = len(was_open) + 1
             killer = node.procs.start(
@@ -140,13 +144,12 @@ def test_filter_change_that_is_interrupted_and_undone(node):
             killer.wait_log("attached")
             with contextlib.suppress(mprpc.Error, OSError, EOFError):
                 use.attach()
-                is_done = True
+            wait_for(lambda: is_open() or not node.statd.running(), what="the port, or the kill")
             for process in killer, node.statd:
                 with contextlib.suppress(ProcessLookupError):
                     process.kill()
-            was_open.append("5432" in use.pod.run("nft", "-n", "list", "ruleset"))
+            was_open.append(is_open())
             node.set_spec(networks=[closed])
             node.restart("statd")
             use.attach()
             assert not node.accepts(use, address, 5432)
-        assert any(was_open[:-1])
