@@ -139,13 +139,13 @@ class Life:
         """Repeats what fails, as the caller in question would."""
         deadline = time.monotonic() + STEP_SECONDS * procs_module.STRETCH
         while True:
+            self.proxy.caller_waits = True
             try:
-                result = action()
-                self.proxy.caller_returned = True
-                return result
+                return action()
             except Refused as e:
-                self.proxy.caller_returned = True
                 self.told.append(f"{what}: {e}")
+            finally:
+                self.proxy.caller_waits, self.proxy.caller_returned = False, True
             if time.monotonic() > deadline:
                 raise Lost(f"{what} never succeeds: {self.told[-1]}")
             time.sleep(2 * POLL_SECONDS)
@@ -179,7 +179,6 @@ class Life:
 
     def restart(self, name):
         self.node.restart(name)
-        self.proxy.caller_returned = True  # nobody waits
 
     # --- what holds in between
 
@@ -447,7 +446,7 @@ class Injection:
             self.stopped = self.node.daemons[self.case.daemon]
         self.node.stopped.add(self.stopped.pid)
         self.stopped.suspend()
-        self.node.proxy.caller_returned = bool(restart_of(self.case.boundary))  # nobody waits for a restart
+        self.node.proxy.caller_returned = False
         self.since = time.monotonic()
 
     def tick(self):
@@ -458,7 +457,8 @@ class Injection:
         now = time.monotonic()
         if self.until is None:
             self.until = self.node.proxy.pending(self.case.daemon)
-        if now > max(self.until or 0, self.since) + self.MIN_SECONDS and self.node.proxy.caller_returned:
+        proxy = self.node.proxy  # nobody waits for a restart, or for the detach after StopPodSandbox
+        if now > max(self.until or 0, self.since) + self.MIN_SECONDS and (proxy.caller_returned or not proxy.caller_waits):
             self.go_on()
 
     def go_on(self):

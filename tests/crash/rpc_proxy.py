@@ -125,6 +125,7 @@ class Proxy:
         self.fault = None
         self.ticks = []  # called at every turn of the loop
         self.caller_returned = False  # set when the call under test is over
+        self.caller_waits = False
         self.problems = []
         self.amend = None  # called with each message of a device manager, which it may change
         self._connections = []
