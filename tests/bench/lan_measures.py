@@ -56,13 +56,17 @@ def claim_of(node, pool, child=0):
 
 def calls_of_a_start(node, pool):
     """Nanoseconds of the prepare, and of RunPodSandbox."""
-    claim = claim_of(node, pool)
-    pause()
-    took = claim.prepare(), claim.run(node.pod)
-    claim.stop(node.pod)
-    claim.unprepare()
-    node.wait_status_written()
-    return took
+
+    def life(_):
+        claim = claim_of(node, pool)
+        pause()
+        took = claim.prepare(), claim.run(node.pod)
+        claim.stop(node.pod)
+        claim.unprepare()
+        node.wait_status_written()
+        return took
+
+    return in_new_pod(node, life)
 
 
 def start_of_a_pod(node, pool):
@@ -117,7 +121,7 @@ def life_by_plugins(node):
 
 
 def in_new_pod(node, life):
-    """In a pod that has had an interface before, netclaim would only update its nftables rules."""
+    """In a pod that has had an interface before, netclaim would find its earlier tables."""
     node.pod = node.netns("pod")
     add_pod_network(types.SimpleNamespace(path=node.pod), HOST, "calico")
     took = life(node)
