@@ -151,6 +151,7 @@ def test_two_bonds_with_different_active_ports(pfs, procs, rundir, network, para
 @pytest.mark.second_tier("bonds")
 def test_both_ports_reach_a_bond_with_dhcp(pfs, procs, rundir):
     node = start(procs, rundir, pfs, {"dhcp": True}, "netnsd-dhcp", "ipam-dhcp")
+    node.grants_net_admin = True  # a pod is the DHCP server; the bond keeps its guard
 
     def static(n):
         return {"interface": {"addresses": [f"10.8.0.{n}/24"]}}
@@ -163,6 +164,7 @@ def test_both_ports_reach_a_bond_with_dhcp(pfs, procs, rundir):
         server = Dhcpd(rundir, second, "net1")
         stack.callback(server.stop)
         server.start("--dhcp-option=58,5", "--dhcp-option=59,9", lease="2m")
+        node.grants_net_admin = False
         with pod_with(node, pfs, 0, BOND) as bonded:
             for member in each_member_active(bonded):
                 check_reached(bonded, (first, second), member)
