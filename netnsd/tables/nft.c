@@ -613,28 +613,12 @@ static void put_key(struct buf *keys, struct ip number, size_t size)
 	buf_put(keys, (const char *)halves + sizeof(halves) - size, size);
 }
 
-/* Whether the keys from first to last are those that have first under the mask. */
-static bool is_prefix(const uint8_t *first, const uint8_t *last, size_t size, uint8_t *ret_mask)
-{
-	bool is_past_prefix = false;
-
-	for (size_t i = 0; i < size; i++) {
-		const unsigned free_bits = first[i] ^ last[i];
-
-		if (first[i] & free_bits || free_bits & (free_bits + 1) ||
-			(is_past_prefix && free_bits != UINT8_MAX))
-			return false;
-		is_past_prefix |= free_bits != 0;
-		ret_mask[i] = (uint8_t)~free_bits;
-	}
-	return true;
-}
-
 /* The kernel evaluates a comparison and a mask of four bytes without a call, and a range with three: nft_do_chain(). A mask
  * changes the register, so only the rule's last comparison, which is of the kind NFT_RANGE_EQ, may have one. */
 static void compare_span(
 	struct nft *nft, enum nft_range_ops op, struct ip_span span, size_t size)
 {
+	const struct ip_prefix subnet = ip_span_first_subnet(span);
 	cleanup_buf struct buf ends = BUF_INIT;
 	uint8_t mask[KEY_MAX];
 	struct nftnl_expr *e;
@@ -646,8 +630,9 @@ static void compare_span(
 			nft, op == NFT_RANGE_EQ ? NFT_CMP_EQ : NFT_CMP_NEQ, ends.data, size);
 		return;
 	}
-	if (op == NFT_RANGE_EQ &&
-		is_prefix((uint8_t *)ends.data, (uint8_t *)ends.data + size, size, mask)) {
+	if (op == NFT_RANGE_EQ && ip_compare(ip_span_of(&subnet).last, span.last) == 0) {
+		for (size_t i = 0; i < size; i++)
+			mask[i] = (uint8_t)~(ends.data[i] ^ ends.data[size + i]);
 		nft_mask(nft, mask, size);
 		nft_compare(nft, NFT_CMP_EQ, ends.data, size);
 		return;
