@@ -1594,6 +1594,7 @@ _plain_ (boolean)
 	The interface gets none of the rules and tables that *Routing* and *What stays on eth0* describe, as with the CNI plugins. So an
 	answer follows the main table, a UDP server that listens on all addresses answers from the address that the
 	kernel chooses, and the interface's routes also take the node's and the cluster's addresses that they cover.
+	If two plain interfaces have one subnet on different parents, the default guard drops the answers from an address that a claim has chosen for the second.
 	If the pod sets the interface down, netclaim does not restore its routes. The claim's own _rules_, routes with a
 	_table_, and packet filters still apply. Not with _sourceRouting_, _sourceRoutingOnly_, _vrf_ or _defaultRoute: Preferred_.
 
@@ -1802,6 +1803,9 @@ Packets to ClusterIPs keep using the main table. An
 interface in a VRF or with _routes: []_ gets no such default route. With _hostAccess_, the table also sends answers
 to the node's other addresses and other pods through the node. In this table and in netclaim's other tables, the metric of a default
 route is raised by 1000000, so that a program which reads all tables finds the main table's default route.
+
+If two claimed interfaces have a common subnet, each gets that table also without a router. A packet from the address of one
+to its subnet then leaves by that interface.
 
 If the pod's default route leads through another interface, such as a tunnel, answers still use the table. VPNs write a
 default route in parts, such as _0.0.0.0/1_, so a route up to the length /3, in IPv6 /7, counts as one. These packets
@@ -2132,7 +2136,7 @@ With _antiSpoofing_, a device may send only from these addresses:
 
 - its own MAC address, or the MAC address of a member of its bond;
 - the IP addresses that netclaim has given to the device, or to the pod's other devices of the same network or parent and the same VLAN;
-- those of the pod's other devices in the same subnet; if a claim has chosen them, only with the same VLAN and _addressSpace_;
+- those of the pod's other devices in the same subnet, unless a claim has chosen them;
 - the destinations of its _neighbors_ that have _proxy: true_;
 - its link-local address and its SLAAC addresses.
 

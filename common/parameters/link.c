@@ -361,6 +361,17 @@ bool config_routes_by_source(const struct device_config *config)
 	       config_interface(config)->source_routing_only.v;
 }
 
+bool configs_share_subnet(const struct device_config *a, const struct device_config *b)
+{
+	LIST_FOR_EACH (const struct address_option, of_a, &config_interface(a)->addresses)
+		LIST_FOR_EACH (
+			const struct address_option, of_b, &config_interface(b)->addresses)
+			if (ip_prefix_has(&of_a->address->prefix, &of_b->address->prefix) ||
+				ip_prefix_has(&of_b->address->prefix, &of_a->address->prefix))
+				return true;
+	return false;
+}
+
 bool config_forwards(const struct device_config *config)
 {
 	const char *ipv4 = config ? strmap_get(&config->sysctl_ipv4, "forwarding") : NULL,

@@ -307,6 +307,8 @@ bool mtu_is_below_ipv6(struct rec_int mtu);
 bool config_forwards(const struct device_config *config);
 /* Whether the link has addresses or routes. */
 bool config_has_routing(const struct device_config *config);
+/* Whether an address of one link is in a subnet of the other. */
+bool configs_share_subnet(const struct device_config *a, const struct device_config *b);
 /* Whether the link has a routing table of its own, by sourceRouting or sourceRoutingOnly. */
 bool config_routes_by_source(const struct device_config *config);
 /* The podIfName with %d from which its name was numbered, or NULL. */

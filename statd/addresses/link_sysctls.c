@@ -180,16 +180,6 @@ void link_sysctls(const struct alloc_row *row, struct netns_sysctl *ret)
 		add(ret, SYSCTL_IPV6, LAST_SYSCTL, "0", true);
 }
 
-bool links_share_subnet(const struct alloc_row *a, const struct alloc_row *b)
-{
-	FOR_EACH_ADDRESS (of_a, a->config)
-		FOR_EACH_ADDRESS (of_b, b->config)
-			if (ip_prefix_has(&of_a->address->prefix, &of_b->address->prefix) ||
-				ip_prefix_has(&of_b->address->prefix, &of_a->address->prefix))
-				return true;
-	return false;
-}
-
 bool links_share_wire(const struct alloc_row *a, const struct alloc_row *b)
 {
 	cleanup_free char *of_a = device_parent_name(a->prepared),
@@ -215,7 +205,8 @@ void link_sysctls_beside_siblings(
 		return;
 	FOR_EACH_ALLOC_ROW_WITH (other, tables, ALLOC_BY_POD, row->pod_uid)
 		if (other != row && speaks_arp(other) &&
-			(links_share_wire(row, other) || links_share_subnet(row, other))) {
+			(links_share_wire(row, other) ||
+				configs_share_subnet(row->config, other->config))) {
 			add_own_arp(to, row->config);
 			/* with `plain`, the way back to the LAN is by the first of them */
 			add_default(to, row->config, SYSCTL_IPV4, "rp_filter", "2");

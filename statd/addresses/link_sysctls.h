@@ -18,7 +18,6 @@ bool link_refuses_autoconf(const struct device_config *config);
 
 /* Of two rows with parameters: they are of one pool, or of one parent, and in one VLAN. */
 bool links_share_wire(const struct alloc_row *a, const struct alloc_row *b);
-bool links_share_subnet(const struct alloc_row *a, const struct alloc_row *b);
 
 /* Fills ret->settings, in the order in which they must be written. The caller frees the array; its
  * texts are borrowed. */

@@ -263,7 +263,7 @@ static void try_tables(struct example_pod *p, const char *if_name)
 	row.sandbox_id = NULL;
 	row.link = NULL;
 	row.consumed_capacity = (struct strmap){};
-	pod_describe(&p->node.config->spec, p->node.tables, &row, false, &d);
+	pod_describe(&p->node.config->spec.pools, p->node.tables, &row, false, &d);
 	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)
 		kinds |= pod_table_has_rules(&d.tables[kind]) ? TABLE_BIT(kind) : 0;
 	kinds &= ~TABLE_BIT(POD_TABLE_FRAMES); /* a pod starts without it */

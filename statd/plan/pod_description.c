@@ -2,7 +2,6 @@
 #include "statd/plan/pod_description.h"
 
 #include "common/base/siphash.h"
-#include "statd/addresses/claim_addresses.h"
 #include "statd/addresses/link_sysctls.h"
 #include "statd/claims/claim_bond.h"
 #include "statd/plan/claim_guard.h"
@@ -10,7 +9,7 @@
 #include "statd/plan/claim_limits.h"
 
 struct describing {
-	const struct node_config_spec *spec;
+	const struct pool_list *pools;
 	const struct tables *tables;
 	const struct alloc_row *row;
 	struct row_filter wanted;
@@ -64,7 +63,7 @@ static void describe_bridged(const struct describing *k)
 static void describe_filter(const struct describing *k)
 {
 	const struct alloc_row *row = k->row;
-	const struct pool *pool = pool_find(&k->spec->pools, row->logical_pool);
+	const struct pool *pool = pool_find(k->pools, row->logical_pool);
 	struct pod_table *table = &k->to[POD_TABLE_FILTER];
 	char member[BOND_NAME_SIZE];
 	struct netns_filter *r;
@@ -109,30 +108,16 @@ static void describe_frames(const struct describing *k)
 			(struct packet_filter){.egress = each->egress});
 }
 
-/* Whether the configuration says that two parents with a common subnet lead to one LAN. */
-static bool is_same_lan(const struct node_config_spec *spec, const struct alloc_row *a,
-	const struct alloc_row *b)
-{
-	const struct pool *of_a = pool_find(&spec->pools, a->logical_pool),
-			  *of_b = pool_find(&spec->pools, b->logical_pool);
-
-	return of_a && of_b && a->config->vlan.v == b->config->vlan.v &&
-	       alloc_row_host_vlan(a) == alloc_row_host_vlan(b) &&
-	       str_equal(config_address_space(&spec->address_pools, of_a->parameters),
-		       config_address_space(&spec->address_pools, of_b->parameters));
-}
-
-/* The answers for all addresses in one subnet may leave by one link. An address that a claim has chosen counts only on the
- * LAN on which it was probed: on another one it may be a host's. */
+/* With `plain`, the answers for all addresses in one subnet leave by one link. An address that a claim has chosen counts only on
+ * the wire on which it was probed: on another one it may be a host's. */
 static void add_siblings(
 	const struct describing *k, const struct alloc_row *row, struct strlist *to)
 {
 	FOR_EACH_ALLOC_ROW_WITH (other, k->tables, ALLOC_BY_POD, row->pod_uid)
 		if (*row->pod_uid && other != row && other->config && row->config &&
 			(links_share_wire(row, other) ||
-				(links_share_subnet(row, other) &&
-					(!row_claim_sets(other, "interface.addresses") ||
-						is_same_lan(k->spec, row, other)))))
+				(configs_share_subnet(row->config, other->config) &&
+					!row_claim_sets(other, "interface.addresses"))))
 			add_configured(other, NETNS_MAX_SOURCES, to);
 }
 
@@ -353,12 +338,11 @@ static uint64_t digest_of(const struct describing *k, struct pod_table table)
 }
 
 /* Protection fails closed: without its pool, a link keeps the tables that cannot be described. */
-void pod_describe(const struct node_config_spec *spec, const struct tables *tables,
+void pod_describe(const struct pool_list *pools, const struct tables *tables,
 	const struct alloc_row *row, bool has_left, struct pod_description *ret)
 {
-	const struct pool_list *pools = &spec->pools;
 	const struct describing k = {
-		spec, tables, row, filter_wanted(pools, tables, row), ret->tables};
+		pools, tables, row, filter_wanted(pools, tables, row), ret->tables};
 	char member[BOND_NAME_SIZE];
 
 	for (enum pod_table_kind kind = 0; kind < POD_TABLE_MAX; kind++)

@@ -9,7 +9,6 @@
  * What netclaim only gives a link, and the pod may change, is in claim_follow.h.
  */
 
-#include "statd/config/config.h"
 #include "statd/plan/claim_filter.h"
 
 /* The tables that concern one link, by their kind. Those of the whole pod are the same for each of its links. */
@@ -24,7 +23,7 @@ struct pod_description {
 #define ALL_TABLES      (TABLE_BIT(POD_TABLE_MAX) - 1)
 
 /* The result borrows the filters of the pool and the row. With has_left, it is that of the pod without the row's link. */
-void pod_describe(const struct node_config_spec *spec, const struct tables *tables,
+void pod_describe(const struct pool_list *pools, const struct tables *tables,
 	const struct alloc_row *row, bool has_left, struct pod_description *ret);
 void pod_description_fini(struct pod_description *d);
 #define cleanup_pod_description __attribute__((cleanup(pod_description_fini)))

@@ -89,7 +89,7 @@ static void read_namespace(struct diagnosis *d, const struct alloc_row *row)
 	unsigned unsure, filter;
 	bool is_all;
 
-	pod_describe(&s->config.spec, &s->tables, row, false, &pod);
+	pod_describe(&s->config.spec.pools, &s->tables, row, false, &pod);
 	unsure = tables_compare(s, row, &pod).lacking |
 		 (is_link_unchanged(&d->found, row) ? 0 : ~TABLE_BIT(POD_TABLE_FILTER));
 	/* a pod can run without its other tables, if the kernel has refused them */

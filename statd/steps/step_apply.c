@@ -291,7 +291,7 @@ void step_apply(struct goal *g, struct allocation *a)
 	struct applying *sent = &a->applying;
 	int fds[2];
 
-	pod_describe(&g->s->config.spec, &g->s->tables, allocation_row(g, a), false, &d);
+	pod_describe(&g->s->config.spec.pools, &g->s->tables, allocation_row(g, a), false, &d);
 	choose_tables(g, a, &d);
 	sent->is_unfit = !check_filter(g, a, &d);
 	if (a->has_failed)
@@ -335,7 +335,7 @@ void tables_remove(struct goal *g, const struct alloc_row *row)
 
 	if (netns_fd < 0 || !netnsd || !row_is_of_command(g->s, row))
 		return;
-	pod_describe(&g->s->config.spec, &g->s->tables, row, true, &d);
+	pod_describe(&g->s->config.spec.pools, &g->s->tables, row, true, &d);
 	kinds = tables_compare(g->s, row, &d).lacking;
 	if (!kinds)
 		return;

@@ -62,7 +62,7 @@ struct table_states tables_of_row(const struct statd *s, const struct alloc_row 
 {
 	cleanup_pod_description struct pod_description d;
 
-	pod_describe(&s->config.spec, &s->tables, row, false, &d);
+	pod_describe(&s->config.spec.pools, &s->tables, row, false, &d);
 	return tables_compare(s, row, &d);
 }
 

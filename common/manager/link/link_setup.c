@@ -556,7 +556,7 @@ bool link_setup_is_complete(const struct link_info *link)
 static bool needs_plan(const struct link_setup *s)
 {
 	LIST_FOR_EACH (const struct other_link, other, &s->a->others)
-		if (link_cluster_is_touched(&s->cluster, other->config))
+		if (link_cluster_is_touched(&s->cluster, other->config) || configs_share_subnet(s->config, other->config))
 			return true;
 	return link_cluster_is_touched(&s->cluster, s->config) ||
 	       (s->cluster.node && s->a->allocation->view);

@@ -20,6 +20,11 @@
  * that the pod adds later. Such a rule is limited to the pod's own packets, and ignores those that it
  * forwards. If two links have the same subnet, the rules name single addresses.
  *
+ * The main table leads to such a subnet by only one of its links. So each of these addresses begins with this rule, also
+ * on a link without a router:
+ *
+ *	from <address> to <its subnet>                the link's table
+ *
  * A socket that is not bound has no source at its first lookup, so these rules do not choose its link.
  */
 #include "common/manager/routing/answer_plan.h"
@@ -76,7 +81,7 @@ static void add_spare_routers(const struct answering *k)
 }
 
 /* Routes without a gateway come first, because they lead to the gateways. */
-static void fill_answer_table(const struct answering *k)
+static void copy_specific_routes(const struct answering *k)
 {
 	for (int has_gateway = 0; has_gateway <= 1; has_gateway++)
 		LIST_FOR_EACH (const struct link_route, route, &k->pod->routes) {
@@ -87,6 +92,11 @@ static void fill_answer_table(const struct answering *k)
 				(route->gateway.bits > 0) == has_gateway)
 				cluster_plan_add_route(k->plan, copy);
 		}
+}
+
+static void fill_answer_table(const struct answering *k)
+{
+	copy_specific_routes(k);
 	cluster_plan_add_route(k->plan, k->link->router);
 	add_spare_routers(k);
 }
@@ -197,15 +207,23 @@ static bool is_of_other_network(const struct answering *k, const struct link_rou
 	return false;
 }
 
+static bool sibling_shares_subnet(const struct answering *k, const struct ip_prefix *address)
+{
+	ARRAY_FOR_EACH (const struct claimed_link, other, k->all, k->n_all)
+		LIST_FOR_EACH (const struct link_address, a, &other->addresses)
+			if (other != k->link && (ip_prefix_has(address, &a->local) ||
+							ip_prefix_has(&a->local, address)))
+				return true;
+	return false;
+}
+
 /* The subnet of the address, or the address alone if another interface of the pod is in that subnet, too. */
 static struct ip_prefix sources_like(const struct answering *k, const struct ip_prefix *address)
 {
-	bool is_shared = address->length <= DEFAULT_ROUTE_MAX_LEN ||
-			 ip_prefix_has(address, &k->plan->pod_address);
+	const bool is_shared = address->length <= DEFAULT_ROUTE_MAX_LEN ||
+			       ip_prefix_has(address, &k->plan->pod_address) ||
+			       sibling_shares_subnet(k, address);
 
-	ARRAY_FOR_EACH (const struct claimed_link, other, k->all, k->n_all)
-		LIST_FOR_EACH (const struct link_address, a, &other->addresses)
-			is_shared |= other != k->link && ip_prefix_has(address, &a->local);
 	return is_shared ? ip_prefix_host(address) : ip_prefix_subnet(address);
 }
 
@@ -266,6 +284,25 @@ static void route_bound_sockets(const struct answering *k, uint32_t table)
 	want_answer_rule(k, rule);
 }
 
+static void answer_in_shared_subnets(const struct answering *k)
+{
+	const struct interface_options *options = config_interface(k->link->config);
+	size_t n = 0;
+
+	if (!k->link->info->up || options->plain.v || options->vrf ||
+		config_routes_by_source(k->link->config))
+		return;
+	LIST_FOR_EACH (const struct link_address, a, &k->link->addresses)
+		if (takes_requests(k->pod, a) && a->local.length < a->local.bits &&
+			sibling_shares_subnet(k, &a->local) && n++ < MAX_LINK_ADDRESSES)
+			want_answer_rule(
+				k, (struct link_rule){.source = ip_prefix_host(&a->local),
+					   .destination = ip_prefix_subnet(&a->local),
+					   .table = k->link->router.table});
+	if (n > 0)
+		copy_specific_routes(k);
+}
+
 bool answer_plan_has_link(const struct claimed_link *link)
 {
 	return link->router.gateway.bits || link->overlaps ||
@@ -281,6 +318,7 @@ static void plan_answers(const struct answering *k)
 	const struct link_route through_node = route_through_node(k);
 	size_t n = 0;
 
+	answer_in_shared_subnets(k);
 	if (!answer_plan_has_link(link))
 		return;
 	if (through_node.gateway.bits)

@@ -18,7 +18,7 @@ from node_builder import Use
 from procs import wait_for
 from small_kernel import restart_without
 from thread_router import advertise_thread
-from world import HOST, LAN, OUTSIDE, ROUTER, UPLINK, reaches, source_seen
+from world import HOST, LAN, OUTSIDE, ROUTER, UPLINK, WIRE, configure, reaches, source_seen
 
 pytestmark = pytest.mark.needs_root
 
@@ -204,53 +204,65 @@ def test_two_networks_in_one_subnet(node, claim):
         for address in "192.0.2.200", "192.0.2.210":
             assert address in use.pod.ip("address")
             assert source_seen(node.world.host, use.pod, address)
+        assert ("from 192.0.2." in use.pod.ip("rule")) == (claim is None)
 
 
-CHOSEN = {"a": "10.77.0.5", "b": "10.77.0.6"}
+CHOSEN = {"a": ("10.77.0.5", "fd77::5"), "b": ("10.77.0.6", "fd77::6")}
+CALLER = "10.77.0.9", "fd77::9"
 
 
-def use_on_two_parents(node, both=None, second=None):
-    """A pod with net1 and net2 in one subnet, whose claim has chosen the addresses."""
-    node.world.cable("second", LAN)
+def with_lengths(addresses):
+    return [f"{address}/{64 if ':' in address else 24}" for address in addresses]
+
+
+def use_on_two_parents(node, second_leads_to, *fields):
+    """A pod with net1 and net2 in the same subnets, whose claim has chosen the addresses."""
+    node.world.cable("second", second_leads_to)
     node.world.node.ip("link set second up")
-    subnet = {"subnet": "10.77.0.0/24"} | (both or {})
-    node.start_networks(
-        subnet | {"name": "a", "range": "10.77.0.200-209"},
-        subnet | {"name": "b", "range": "10.77.0.210-219", "parent": "second"} | (second or {}),
+    networks = (
+        {"name": "a", "range": "10.77.0.200-209"},
+        {"name": "b", "range": "10.77.0.210-219", "parent": "second"},
     )
+    common = {"subnet": "10.77.0.0/24"}
+    node.start_networks(*(common | n | f for n, f in zip(networks, fields, strict=True)))
     use = Use(node, [], None)
     use.claim.object["status"]["allocation"]["devices"] = {
         "results": [nc.result(f"{name}-0", name) for name in CHOSEN],
         "config": [
-            nc.opaque({"interface": {"addresses": [f"{address}/24"]}}, [name])
-            for name, address in CHOSEN.items()
+            nc.opaque({"interface": {"addresses": with_lengths(addresses)}}, [name])
+            for name, addresses in CHOSEN.items()
         ],
     }
     use.claim.write()
     return use
 
 
-@pytest.mark.parametrize("router", [{}, {"gateway": "10.77.0.1"}], ids=["no-router", "router"])
-def test_chosen_addresses_on_two_parents_of_one_lan(node, world, router):
-    world.host.ip(f"address add 10.77.0.9/24 dev {UPLINK}")
-    with use_on_two_parents(node, router) as use:
-        for address in CHOSEN.values():
-            assert source_seen(world.host, use.pod, address)
+GATEWAY = {"gateway": "10.77.0.1"}
 
 
 @pytest.mark.parametrize(
-    "other_lan",
-    [{"addressSpace": "b"}, pytest.param({"vlan": 7}, marks=pytest.mark.in_vm)],
-    ids=["space", "vlan"],
+    "fields",
+    [({}, {}), ({}, GATEWAY), (GATEWAY, {}), (GATEWAY, GATEWAY)],
+    ids=["no-router", "second", "first", "both"],
 )
-def test_chosen_address_stays_on_its_lan(node, world, other_lan):
-    with use_on_two_parents(node, second=other_lan) as use:
+def test_chosen_addresses_on_two_parents_of_one_lan(node, world, fields):
+    configure(world.host, *(f"address add {a} dev {UPLINK} nodad" for a in with_lengths(CALLER)))
+    with use_on_two_parents(node, LAN, *fields) as use:
+        for address in (*CHOSEN["a"], *CHOSEN["b"]):
+            assert source_seen(world.host, use.pod, address), address
+
+
+def test_chosen_address_stays_on_its_wire(node, world):
+    configure(world.peer, *(f"address add {a} dev {WIRE} nodad" for a in with_lengths(CALLER)))
+    with use_on_two_parents(node, WIRE, {}, {}) as use:
         mac = link_in(use.pod)["address"]
         sent = {
-            address: frames.ethernet(mac, *frames.arp_request(mac, address, "10.77.0.9"))
-            for address in CHOSEN.values()
+            name: frames.ethernet(mac, *frames.arp_request(mac, addresses[0], CALLER[0]))
+            for name, addresses in CHOSEN.items()
         }
-        assert arrivals(use.pod, [(world.peer, LAN)], sent) == [{CHOSEN["a"]}]
+        assert arrivals(use.pod, [(world.peer, LAN)], sent) == [{"a"}]
+        for address in CHOSEN["b"]:
+            assert source_seen(world.peer, use.pod, address), address
 
 
 @pytest.mark.parametrize("inherited", ["use_tempaddr=2", "addr_gen_mode=3"])
