@@ -49,7 +49,7 @@ class Objects(Client):
         path = f"/api/v1/namespaces/{namespace}/serviceaccounts/{name}"
         wait_for(lambda: self.get(path), 60, f"service account {namespace}/{name}")
 
-    def make_pod(self, namespace, name, claims=None, node=None, **changes):
+    def make_pod(self, namespace, name, claims=None, node=None, capabilities=(), **changes):
         """A pod of one container. claims: {its name in the pod: a claim's name, or {"template": its
         name}}, all given to the container. node: it is there at once; otherwise the scheduler says
         where. changes are merged into the object."""
@@ -57,6 +57,8 @@ class Objects(Client):
                    else {"name": entry, "resourceClaimName": claim} for entry, claim in (claims or {}).items()]
         container = {"name": "main", "image": "localhost/none", "resources": {
             "claims": [{"name": entry["name"]} for entry in entries]}}
+        if capabilities:
+            container["securityContext"] = {"capabilities": {"add": list(capabilities)}}
         spec = {"containers": [container], "resourceClaims": entries, "terminationGracePeriodSeconds": 0}
         if node:
             spec["nodeName"] = node

@@ -82,6 +82,8 @@ class Site(AdapterNode):
             self.host.ip(f"link set {parent} up")
         if first.get("dhcp"):
             self.serve()
+        # in place of a guest, such a pod gives itself an address
+        self.grants_net_admin = kind == "bridge" and "subnet" not in first
         self.routers = [self._add_router(network, kind) for network in networks]
         self.configure(config_of(networks))
         manager = "dmgr-sriov" if kind in ("sriov", "nic") else "dmgr-macvlan"

@@ -22,11 +22,11 @@ KINDS = {"dummy": Kind("net1", "arp_filter", "1"), "vf": Kind("data0", "rp_filte
          "other": Kind("data0", "rp_filter", "2", 43)}
 
 
-def create(cluster, *names):
+def create(cluster, *names, capabilities=()):
     """A pod is named after its kind: dummy, vf-2."""
     for name in names:
         claims = {"net": {"template": name.partition("-")[0]}}
-        cluster.make_pod("default", name, claims, spec={"terminationGracePeriodSeconds": 5})
+        cluster.make_pod("default", name, claims, capabilities=capabilities, spec={"terminationGracePeriodSeconds": 5})
     cluster.wait_ready(*(f"pod/{name}" for name in names))
     check(cluster, *names)
 

@@ -36,7 +36,7 @@ def test_packets_stay_in_their_vlan(cluster, documented):
     cluster.wait_applied()
     addresses = {"vf-1": "10.9.0.1", "vf-2": "10.9.0.2", "other": "10.9.0.3"}
     peer = "10.9.0.4"
-    device_pods.create(cluster, *addresses)
+    device_pods.create(cluster, *addresses, capabilities=["NET_ADMIN"])
     cluster.on_node(f"ip link add link ens2f0 name peer up type vlan id 43 && ip address add {peer}/24 dev peer")
     for name, address in addresses.items():
         cluster.in_pod(name, f"ip address add {address}/24 dev data0")

@@ -24,6 +24,7 @@ import nsfd
 import pod_links
 import sriovlib
 from fake_statd import FakeStatd
+from lan_node import write_pod
 from netclaim import opaque, result
 from procs import wait_for
 from sriovlib import device_name, ip, link_of, vlan_of
@@ -256,9 +257,11 @@ def test_vlans_keep_pods_apart(node, kubelet, functions):
     pf, other = sriovlib.pfs()
     vlans = {"a": (pf, 0, 1001), "b": (pf, 1, 1001), "c": (pf, 2, 1002), "d": (other, 0, 1002), "e": (other, 1, 1001)}
     before = sriovlib.snapshot()
+    node.grants_net_admin = True  # the pods give themselves addresses
     pods = {}
     for number, (name, (of, index, vlan)) in enumerate(vlans.items()):
         claimed = Claimed(node, kubelet, functions()[of, index], {"vlan": vlan, "podIfName": "sriov0"}, name=name)
+        write_pod(claimed.claim)
         pods[name] = claimed.prepare().run()
         claimed.give_address(f"10.9.0.{number + 1}/24")
 
