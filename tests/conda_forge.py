@@ -5,6 +5,7 @@ MACHINE is x86_64 or aarch64. tools.sh runs this with Debian's Python, to get a 
 """
 
 import asyncio
+import os
 import sys
 
 import rattler
@@ -29,3 +30,4 @@ async def install(directory, machine, *packages):
 
 
 asyncio.run(install(*sys.argv[1:]))
+os._exit(0)  # the threads of rattler can abort a Python that ends in the usual way
