@@ -101,7 +101,9 @@ def node(cluster, chart):
 
 def test_configuration_of_cilium(node):
     apply(node, *yaml.safe_load_all((HERE / "macvlan.yaml").read_text()))
-    node.make_pod("default", "macvlan", {"net": {"template": "macvlan"}}, capabilities=["NET_ADMIN"])
+    node.make_pod(
+        "default", "macvlan", {"net": {"template": "macvlan"}}, capabilities=["NET_ADMIN"]
+    )
     node.wait_ready("pod/macvlan")
     assert offered(node, "macvlan-pool") == ["ens1f0-0", "ens1f0-1"]
     link = in_network_of(node, "macvlan", "ip -j -d link show net1")
