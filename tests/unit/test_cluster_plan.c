@@ -94,7 +94,7 @@ static const struct plan_case {
 	{.name = "two links in one subnet",
 		IN_LAN,
 		LAN,
-		SOURCE NODE ANSWERS(
+		SOURCE NODE "; from 10.0.0.5/32 to 10.0.0.0/24 net1" ANSWERS(
 			"10.0.0.5/32") "; from 10.0.0.6/32 to 10.0.0.0/24 net2; from 10.0.0.6/32 main min 4; from 10.0.0.6/32 net2 marked; from 10.0.0.6/32 main not eth0; from 10.0.0.6/32 net2",
 		COPY LAN_TABLE "; 0.0.0.0/0 net2 via 10.0.0.1 onlink net2",
 		.second_address = "10.0.0.6/24"},
