@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What all tests share: the directory of the build, a directory and processes of their own, and the markers of
 pytest.ini."""
+import gc
 import os
 import shutil
 import signal
@@ -63,6 +64,15 @@ def pytest_collection_modifyitems(config, items):
             item.add_marker(pytest.mark.xdist_group("containerd"))
         if is_in_make_test(item):
             item.add_marker("in_make_test")
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection():
+    """The modules and the list of tests stay to the end, so the garbage collector need not walk them again and again."""
+    gc.disable()
+    yield
+    gc.freeze()
+    gc.enable()
 
 
 def why_no_dummy():

@@ -13,7 +13,8 @@ import sys
 import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
-sys.dont_write_bytecode = True
+if __name__ == "__main__":  # pytest imports this file, and must keep its bytecode
+    sys.dont_write_bytecode = True
 sys.path.insert(0, str(HERE.parent / "lib"))
 sys.path.insert(0, str(HERE.parent / "compat"))
 sys.path.insert(0, str(HERE))

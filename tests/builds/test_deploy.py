@@ -53,9 +53,7 @@ def test_deploy(helm, cluster, registry, tmp_path):
     }
     repository, printed = f"{registry}/team/netclaim", []
     (tmp_path / "helm").symlink_to(helm_path(helm))
-    kubectl = tmp_path / "kubectl"
-    kubectl.write_text(f'#!/bin/sh\nexec {servers.binary(cluster.version)} kubectl "$@"\n')
-    kubectl.chmod(0o755)
+    kubectl = servers.write_kubectl(cluster.version, tmp_path)
     older = releases.last().source / "k8s/crds"
     subprocess.run([kubectl, "apply", "-f", older], env=environment, cwd=tmp_path, check=True)
 

@@ -6,7 +6,6 @@ after it. NETCLAIM_CLUSTER_VERSIONS says which versions; if it is not set, the n
 are built.
 """
 import os
-import shlex
 import subprocess
 
 import pytest
@@ -123,11 +122,7 @@ def real_node(played, cluster, procs, rundir):
 def plugin(cluster, tmp_path):
     """Runs kubectl netclaim as an administrator with a Mac, and returns its output. The tests of
     tests/local run it as on Debian."""
-    kubectl = tmp_path / "kubectl"
-    kubectl.write_text(
-        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
-    )
-    kubectl.chmod(0o755)
+    servers.write_kubectl(cluster.version, tmp_path)
     access = cluster.kubeconfig(
         tmp_path / "access", certificate=cluster.authority.client("root", ["system:masters"])
     )

@@ -18,6 +18,7 @@ import hashlib
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -30,6 +31,8 @@ SAY_SECONDS = 60
 COLD_MINUTES = 10  # on two cores
 KUBERNETES = "k8s.io/kubernetes"
 CONDA = "conda"  # directory of what was installed and not built
+# Each start of kubectl initializes the packages of all servers. That takes 40% less processor time without garbage collection.
+SHORT_LIVED = ("/usr/bin/env", "GOGC=off", "GOMEMLIMIT=512MiB", "GOMAXPROCS=1")
 
 
 class Unavailable(Exception):
@@ -92,7 +95,16 @@ def binary(version):
 def command(version, server):
     """How its server of this name begins."""
     installed = directory_of(version) / CONDA / "bin" / server
-    return [str(installed)] if installed.exists() else [str(binary(version)), server]
+    argv = [str(installed)] if installed.exists() else [str(binary(version)), server]
+    return [*SHORT_LIVED, *argv] if server == "kubectl" else argv
+
+
+def write_kubectl(version: str, directory: pathlib.Path) -> pathlib.Path:
+    """Puts a program with that name into the directory, and returns its path."""
+    path = directory / "kubectl"
+    path.write_text(f'#!/bin/sh\nexec {shlex.join(command(version, "kubectl"))} "$@"\n', encoding="utf-8")
+    path.chmod(0o755)
+    return path
 
 
 # --- building -------------------------------------------------------------------------------------

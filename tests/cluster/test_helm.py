@@ -29,9 +29,7 @@ def own_cluster():
 @pytest.fixture
 def shell(own_cluster, helm, tmp_path):
     admin = own_cluster.authority.client("admin", ["system:masters"])
-    kubectl = tmp_path / "kubectl"
-    kubectl.write_text(f'#!/bin/sh\nexec {servers.binary(own_cluster.version)} kubectl "$@"\n')
-    kubectl.chmod(0o755)
+    servers.write_kubectl(own_cluster.version, tmp_path)
     (tmp_path / "helm").symlink_to(helm_path(helm))
     environment = {
         "KUBECONFIG": str(own_cluster.kubeconfig(tmp_path / "kubeconfig", certificate=admin)),

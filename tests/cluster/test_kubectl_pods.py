@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """`kubectl netclaim pods` with the real kubectl, on what statd and the scheduler have written."""
 
-import shlex
 import subprocess
 
 import pytest
@@ -35,11 +34,7 @@ def node(cluster, procs, rundir):
 @shells.each_system
 def plugin(request, cluster, tmp_path):
     """Runs it as a user that may read all; the audit log leaves the administrator out."""
-    kubectl = tmp_path / "kubectl"
-    kubectl.write_text(
-        f'#!/bin/sh\nexec {shlex.join(servers.command(cluster.version, "kubectl"))} "$@"\n'
-    )
-    kubectl.chmod(0o755)
+    servers.write_kubectl(cluster.version, tmp_path)
     binding = {
         "metadata": {"name": USER},
         "roleRef": {"kind": "ClusterRole", "name": "cluster-admin"},

@@ -91,8 +91,7 @@ class RealCluster(Cluster):
     def _write_desk(self):
         self.kubeconfig(self.directory / "admin.kubeconfig", certificate=self.authority.client(ADMIN, ["system:masters"]))
         self.desk.mkdir()
-        (self.desk / "kubectl").write_text(f'#!/bin/sh\nexec {servers.binary(self.version)} kubectl "$@"\n')
-        (self.desk / "kubectl").chmod(0o755)
+        servers.write_kubectl(self.version, self.desk)
         if helm := clients.path_of("helm"):
             (self.desk / "helm").symlink_to(helm)
         containers = self.desk / ".config/containers"

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The ways to configure a network, and what the manual promises for each. No code of netclaim."""
 
+import collections
 import itertools
 import random
 from typing import NamedTuple
@@ -61,11 +62,13 @@ def covering_cases():
     cases = [case for case in map(Case._make, itertools.product(*VALUES)) if is_possible(case)]
     random.Random(80).shuffle(cases)
     chosen = [next(case for case in cases if not starts(case))]
-    pairs = {case: pairs_of(case) for case in cases if starts(case)}
-    missing = set().union(*pairs.values())
+    # A set of pairs is a bit mask, because each process of pytest computes this when it starts.
+    bits = collections.defaultdict(lambda: 1 << len(bits))
+    pairs = {case: sum(map(bits.__getitem__, pairs_of(case))) for case in cases if starts(case)}
+    missing = sum(bits.values())
     while missing:
-        chosen.append(max(pairs, key=lambda case: len(pairs[case] & missing)))
-        missing -= pairs[chosen[-1]]
+        chosen.append(max(pairs, key=lambda case: (pairs[case] & missing).bit_count()))
+        missing &= ~pairs[chosen[-1]]
     return chosen
 
 

@@ -11,6 +11,7 @@ import subprocess
 
 from settling import settle
 
+OWN = "/proc/thread-self/ns/net"
 CLONE_NEWNET = 0x40000000
 SIOCGSKNS = 0x894C
 NETLINK_KOBJECT_UEVENT = 15
@@ -28,7 +29,7 @@ def unshare(flags):
 @contextlib.contextmanager
 def entered(path):
     """This thread is in the network namespace meanwhile. Sockets that it makes stay there."""
-    with open("/proc/thread-self/ns/net", "rb") as own, open(path, "rb") as other:
+    with open(OWN, "rb") as own, open(path, "rb") as other:
         assert _libc.setns(other.fileno(), CLONE_NEWNET) == 0
         try:
             yield
@@ -40,8 +41,13 @@ class Netns:
     """A new network namespace; of_user: owned by a new user namespace, as a user-namespaced pod's."""
 
     def __init__(self, of_user=False):
+        if not of_user:
+            with entered(OWN):
+                unshare(CLONE_NEWNET)
+                self.fd = os.open(OWN, os.O_RDONLY)
+            return
         # Not by fork(): grpcio may start threads in the child, and a process with threads cannot make a user namespace.
-        argv = ["unshare", "--net", *(["--user"] if of_user else []), "sh", "-c", "echo; read -r _"]
+        argv = ["unshare", "--net", "--user", "sh", "-c", "echo; read -r _"]
         with subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
             assert holder.stdout.readline(), "no namespace could be made"
             self.fd = os.open(f"/proc/{holder.pid}/ns/net", os.O_RDONLY)
@@ -66,7 +72,8 @@ class Netns:
 
     def run(self, *argv):
         """Runs a command inside; its output."""
-        return subprocess.run(self.inside(*argv), check=True, capture_output=True, text=True).stdout
+        with self.entered():
+            return subprocess.run([*map(str, argv)], check=True, capture_output=True, text=True).stdout
 
     def ip(self, text):
         output = self.run("ip", *text.split())

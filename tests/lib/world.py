@@ -105,13 +105,14 @@ _peers = []  # of the Worlds that exist
 
 def configure(namespace, *commands):
     """Runs commands of ip(8) in a namespace, in one process: in the VM each start is slow."""
-    done = subprocess.run(
-        ["nsenter", f"--net={namespace.path}", "ip", "-batch", "-"],
-        input="\n".join(commands) + "\n",
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    with nsfd.entered(namespace.path):
+        done = subprocess.run(
+            ["ip", "-batch", "-"],
+            input="\n".join(commands) + "\n",
+            capture_output=True,
+            text=True,
+            check=False,
+        )
     assert done.returncode == 0, f"{commands}: {done.stderr}"
     settle(namespace, " ".join(commands))
 

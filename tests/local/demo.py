@@ -11,7 +11,8 @@ import sys
 import time
 from collections.abc import Callable
 
-sys.dont_write_bytecode = True
+if __name__ == "__main__":  # pytest imports this file, and must keep its bytecode
+    sys.dont_write_bytecode = True
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[1:1] = [
     str(TESTS / name) for name in ("e2e", "cluster", "lib") if str(TESTS / name) not in sys.path

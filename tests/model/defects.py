@@ -19,7 +19,8 @@ import time
 from dataclasses import dataclass
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.dont_write_bytecode = True
+if __name__ == "__main__":  # pytest imports this file, and must keep its bytecode
+    sys.dont_write_bytecode = True
 sys.path.insert(0, str(ROOT / "tests/compat"))
 
 

@@ -16,7 +16,7 @@ import shells
 DRIVER = "networkdriver.cilium.io"
 
 # NODES: node -> the exit status of statctl in its pod. Like kubectl with a terminal, it consumes its input.
-KUBECTL = r"""#!/usr/bin/python3
+KUBECTL = r"""#!/usr/bin/python3 -S
 import json, os, re, sys
 words, nodes = sys.argv[1:], json.loads(os.environ["NODES"])
 with open(sys.argv[0] + ".log", "a") as log:
@@ -471,7 +471,7 @@ def test_mac_address_that_may_be_shared(plugin):
 
 
 # Its statctl asks for one pod, whose manifest it saves.
-KUBECTL_OF_PLAN = r"""#!/usr/bin/python3
+KUBECTL_OF_PLAN = r"""#!/usr/bin/python3 -S
 import sys
 if "label" in sys.argv:
     print("True- ns netclaim-a image IfNotPresent")
