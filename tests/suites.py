@@ -262,6 +262,8 @@ def unit(suite, build, directory, source, is_emulated=False):
     if not binary.exists():
         return "", [Result(suite, program, FAILED, f"{binary} is not built")]
     argv, env = [binary], {"CK_TAP_LOG_FILE_NAME": str(tap), "CK_VERBOSITY": "silent"}
+    if build == ASAN:  # a fork and a search for leaks take longer than most tests
+        env["CK_FORK"] = "no"
     if is_emulated:
         argv = [*emulated.COMMAND, binary]
         env["CK_TIMEOUT_MULTIPLIER"] = str(emulated.SLOWDOWN)

@@ -316,5 +316,5 @@ int main(void)
 	tcase_add_test(tc, test_the_directory_may_come_and_go);
 	tcase_add_test(tc, test_failures_name_the_directory);
 	suite_add_tcase(suite, tc);
-	return unit_run(suite);
+	return unit_run_forked(suite);
 }

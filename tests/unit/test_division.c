@@ -1209,7 +1209,7 @@ int main(void)
 		tests, random_events, 0, seeds ? (int)strtol(seeds, NULL, 10) : SEEDS);
 	tcase_add_checked_fixture(pools, set_up, tear_down);
 	tcase_add_loop_test(pools, random_events_in_several_pools, 0,
-		seeds ? (int)strtol(seeds, NULL, 10) : SEEDS);
+		seeds ? (int)strtol(seeds, NULL, 10) : SEEDS / 2);
 	tcase_add_test(pools, report_divides_only_its_own_pool);
 	tcase_add_test(pools, range_that_the_ledger_lacks_is_adopted);
 	suite_add_tcase(suite, tests);

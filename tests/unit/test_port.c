@@ -416,5 +416,5 @@ int main(void)
 	tcase_add_loop_test(tc, an_address_of_an_earlier_boot_is_not_restored, 0, 2);
 	tcase_add_test(tc, a_port_that_no_cni_plugin_can_change_is_no_failure);
 	suite_add_tcase(suite, tc);
-	return unit_run(suite);
+	return unit_run_forked(suite);
 }

@@ -626,5 +626,5 @@ int main(void)
 	tcase_add_test(publish, note_names_some_pools);
 	tcase_add_test(publish, faults_of_a_device);
 	suite_add_tcase(suite, publish);
-	return unit_run(suite);
+	return unit_run_forked(suite);
 }

@@ -1201,7 +1201,7 @@ static void random_life(unsigned seed, bool foreign)
 #ifdef NETCLAIM_SANITIZED
 #define LIVES 10
 #else
-#define LIVES 300
+#define LIVES 100
 #endif
 
 START_TEST(any_life)

@@ -3,7 +3,8 @@
 
 /*
  * How a unit's test ends in main(). The environment chooses among its tests, says how much is shown
- * and, with CK_FORK=no, has all of them in one process, for a debugger: see the manual of Check.
+ * and, with CK_FORK=no, has all of them in one process: see the manual of Check. That is for a
+ * debugger, and tests/run sets it for the build with sanitizers.
  */
 #include <check.h>
 #include <stdio.h>
