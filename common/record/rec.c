@@ -87,11 +87,12 @@ void rec_fini(const struct rec_desc *desc, void *rec)
 
 /* --- copying ------------------------------------------------------------------------------ */
 
-/* Returns a copy of size bytes, NULL of NULL. Those of structs have the greatest alignment. */
-typedef void *copy_fn(void *ctx, const void *data, size_t size, size_t align);
+/* Returns a copy of size bytes, NULL of NULL. Those of structs have the greatest alignment. sub is NULL
+ * unless they are a sub-record. */
+typedef void *copy_fn(void *ctx, const void *data, size_t size, size_t align, const struct rec_desc *sub);
 #define STRUCT_ALIGN alignof(int64_t)
 
-static void *copy_to_heap(void *ctx UNUSED, const void *data, size_t size, size_t align UNUSED)
+static void *copy_to_heap(void *ctx UNUSED, const void *data, size_t size, size_t align UNUSED, const struct rec_desc *sub UNUSED)
 {
 	return data ? memcpy(xrealloc(NULL, 1, MAX(size, 1)), data, size) : NULL;
 }
@@ -117,20 +118,20 @@ static void copy_owned(const struct rec_desc *desc, void *rec, copy_fn *copy, vo
 		case REC_TYPE_STR: {
 			const char *text = ptr_load(at);
 
-			point_to(at, copy(ctx, text, text ? strlen(text) + 1 : 0, 1));
+			point_to(at, copy(ctx, text, text ? strlen(text) + 1 : 0, 1, NULL));
 			break;
 		}
 		case REC_TYPE_IP: {
 			const struct rec_ip *ip = ptr_load(at);
 
-			point_to(at, copy(ctx, ip, rec_ip_size(ip), alignof(struct rec_ip)));
+			point_to(at, copy(ctx, ip, rec_ip_size(ip), alignof(struct rec_ip), NULL));
 			break;
 		}
 		case REC_TYPE_PACKED: {
 			const struct packed *p = ptr_load(at);
 
 			point_to(at, copy(ctx, p, p ? sizeof(*p) + p->len : 0,
-					     alignof(struct packed)));
+					     alignof(struct packed), NULL));
 			break;
 		}
 		case REC_TYPE_TREE:
@@ -148,7 +149,7 @@ static void copy_owned(const struct rec_desc *desc, void *rec, copy_fn *copy, vo
 			/* the decoder has given it room for one element */
 			const bool is_kept = l.v && l.n == 0 && f->flags & REC_KEEPS_EMPTY;
 
-			l.v = copy(ctx, l.v, (is_kept ? 1 : l.n) * of->size, STRUCT_ALIGN);
+			l.v = copy(ctx, l.v, (is_kept ? 1 : l.n) * of->size, STRUCT_ALIGN, f->type == REC_TYPE_SUB ? of : NULL);
 			point_to(at, l.v);
 			for (size_t e = 0; e < l.n; e++)
 				copy_owned(of, element(l, of, e), copy, ctx);
@@ -195,27 +196,64 @@ static size_t place(struct block *b, const void *data, size_t size, size_t align
 	return at;
 }
 
-/* All frozen copies share this for a record in which nothing is set, such as the parameters of many claims. */
-static const int64_t unset_record[40];
+#define SHARED_MAX 32
+#define SHARED_WORDS 64 /* of the largest record that is shared */
 
-static bool is_unset_record(const void *data, size_t size, size_t align)
+/* An empty list that has an array counts, too. */
+static bool has_more_than_a_flag(const struct rec_field *f, const void *at)
 {
-	// NOLINTNEXTLINE(clang-analyzer-core.NonNullParamChecker): data is NULL only with size 0
-	return align == STRUCT_ALIGN && size > 0 && size <= sizeof(unset_record) && memcmp(data, unset_record, size) == 0;
+	if (f->type == REC_TYPE_BOOL || f->type == REC_TYPE_ENUM)
+		return false;
+	return f->type == REC_TYPE_INT ? rec_is_set(f, at) : ptr_load(at) != NULL;
+}
+
+/*
+ * Many claims set nothing but flags, in records of hundreds of bytes, and in few combinations. All frozen
+ * copies share the first SHARED_MAX of these, which are never freed. Returns NULL for any other record.
+ */
+static const void *shared_record(const struct rec_desc *desc, const void *rec)
+{
+	static struct shared {
+		size_t size;
+		void *bytes;
+	} all[SHARED_MAX];
+	int64_t copy[SHARED_WORDS];
+
+	if (desc->size > sizeof(copy))
+		return NULL;
+	memcpy(copy, rec, desc->size);
+	for (size_t i = 0; i < desc->n_fields; i++) {
+		const struct rec_field *f = rec_field_at(desc, i);
+		void *at = member(copy, f);
+
+		if (f->type == REC_TYPE_SUB && ptr_load(at)) {
+			ptr_store(at, shared_record(f->sub, ptr_load(at)));
+			if (!ptr_load(at))
+				return NULL;
+		} else if (has_more_than_a_flag(f, at)) {
+			return NULL;
+		}
+	}
+	ARRAY_FOR_EACH (struct shared, each, all, SHARED_MAX) {
+		if (!each->bytes)
+			*each = (struct shared){desc->size, copy_to_heap(NULL, copy, desc->size, STRUCT_ALIGN, NULL)};
+		if (each->size == desc->size && memcmp(each->bytes, copy, desc->size) == 0)
+			return each->bytes;
+	}
+	return NULL;
 }
 
 /* While the block is measured the original stands for its copy, and is not written to. */
-static void *copy_to_block(void *ctx, const void *data, size_t size, size_t align)
+static void *copy_to_block(void *ctx, const void *data, size_t size, size_t align, const struct rec_desc *sub)
 {
 	struct block *b = ctx;
-	/* the first one is the block itself */
-	const bool is_shared = b->used > 0 && is_unset_record(data, size, align);
-	const size_t at = size && !is_shared ? place(b, data, size, align) : 0;
+	const void *shared = sub && data ? shared_record(sub, data) : NULL;
+	const size_t at = size && !shared ? place(b, data, size, align) : 0;
 
 	if (!b->bytes)
 		return (void *)(uintptr_t)data;
-	if (is_shared)
-		return (void *)(uintptr_t)unset_record;
+	if (shared)
+		return (void *)(uintptr_t)shared;
 	return size ? memcpy(b->bytes + at, data, size) : NULL;
 }
 
@@ -228,10 +266,10 @@ void *rec_freeze(
 	for (int pass = 0; pass < 2; pass++) {
 		b.bytes = pass > 0 ? xcalloc(1, b.used) : NULL;
 		b.used = b.n_pieces = 0;
-		frozen = copy_to_block(&b, rec, desc->size, STRUCT_ALIGN);
+		frozen = copy_to_block(&b, rec, desc->size, STRUCT_ALIGN, NULL);
 		copy_owned(desc, frozen, copy_to_block, &b);
 		if (text)
-			*ret_text = copy_to_block(&b, text, strlen(text) + 1, 1);
+			*ret_text = copy_to_block(&b, text, strlen(text) + 1, 1, NULL);
 	}
 	free(b.pieces);
 	return frozen;

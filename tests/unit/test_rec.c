@@ -496,6 +496,65 @@ START_TEST(test_freeze_shares_unset_records)
 }
 END_TEST
 
+struct flags {
+	struct rec_bool flag;
+	struct REC_ENUM_OF(enum color) color;
+	struct inner *sub;
+};
+struct holder {
+	struct flags *flags;
+};
+static const struct rec_field flags_fields[] = {
+	REC_BOOL(struct flags, flag, "flag", REC_OPTIONAL, "flag"),
+	REC_ENUM(struct flags, color, "color", REC_OPTIONAL, enum color, colors, "color"),
+	REC_SUB(struct flags, sub, "sub", REC_OPTIONAL, struct inner, &rec_inner, "sub"),
+};
+static REC_DESC(rec_flags, struct flags, "flags", flags_fields, NULL, "flags");
+static const struct rec_field holder_fields[] = {
+	REC_SUB(struct holder, flags, "flags", REC_OPTIONAL, struct flags, &rec_flags, "flags"),
+};
+static REC_DESC(rec_holder, struct holder, "holder", holder_fields, NULL, "holder");
+
+/* Returns whether two frozen copies share the record. Each must outlast the original and the other. */
+static bool is_shared(const struct flags *flags)
+{
+	const struct holder model = {(struct flags *)(uintptr_t)flags};
+	struct holder original, *one, *other;
+	bool is_same;
+
+	rec_copy(&rec_holder, &original, &model);
+	one = rec_freeze(&rec_holder, &original, NULL, NULL);
+	other = rec_freeze(&rec_holder, &original, NULL, NULL);
+	rec_fini(&rec_holder, &original);
+	is_same = one->flags == other->flags;
+	ck_assert(rec_equal(&rec_holder, &model, one));
+	free(one);
+	ck_assert(rec_equal(&rec_holder, &model, other));
+	free(other);
+	return is_same;
+}
+
+START_TEST(test_freeze_shares_records_of_flags)
+{
+	static char name[] = "a";
+	static struct inner unset, named = {.name = name}, counted = {.count = {0, true}};
+	static const struct flags no = {.flag = {false, true}}, yes = {.flag = {true, true}},
+				  nested = {.flag = {true, true}, .sub = &unset},
+				  with_text = {.sub = &named}, with_number = {.sub = &counted};
+	struct flags colored = {.color = {GREEN, true}};
+
+	ck_assert(is_shared(&no) && is_shared(&yes) && is_shared(&nested) && is_shared(&colored));
+	ck_assert(!is_shared(&with_text) && !is_shared(&with_number));
+
+	/* whatever the claims of a node set, the shared records take little memory */
+	for (int i = 2; i < 100; i++) {
+		colored.color.v = (enum color)i;
+		(void)is_shared(&colored);
+	}
+	ck_assert(!is_shared(&colored) && is_shared(&nested));
+}
+END_TEST
+
 START_TEST(test_modes)
 {
 	struct outer o;
@@ -629,6 +688,7 @@ int main(void)
 	tcase_add_loop_test(tc, test_freeze, 0, COUNT(round_trips));
 	tcase_add_test(tc, test_freeze_shares_what_is_the_same);
 	tcase_add_test(tc, test_freeze_shares_unset_records);
+	tcase_add_test(tc, test_freeze_shares_records_of_flags);
 	tcase_add_test(tc, test_strict_in_any_case);
 	tcase_add_test(tc, test_modes);
 	tcase_add_test(tc, test_source);
