@@ -104,14 +104,22 @@ PARTS = {
         "a change of each field: planned, applied, and followed by a reboot",
         [[suite("plans", suites.integration, select=REST, directories=[PLANS])]],
     ),
-    "cluster": Part(
-        "long tests with an API server; kills and waiting pods under real kubelets",
-        [
-            [suite("cluster-rest", suites.cluster, select=REST)],
-            [suite("local-rest", suites.local, select=[*REST, "-k", f"not {CONNECTIONS}"])],
-        ],
-        CLUSTER,
-    ),
+    **{
+        name: Part(
+            f"further tests with an API server ({shard[2:]})",
+            [[suite(name, suites.cluster, select=[*REST, shard])]],
+            CLUSTER,
+        )
+        for name, shard in shards("cluster", 2)
+    },
+    **{
+        name: Part(
+            f"the manual, the plugin, kills and waiting pods under real kubelets ({shard[2:]})",
+            [[suite(name, suites.local, select=[*REST, shard, "-k", f"not {CONNECTIONS}"])]],
+            CLUSTER,
+        )
+        for name, shard in shards("local", 3)
+    },
     "connections": Part(
         "the table of connections: both modes of kube-proxy, rp_filter, other networks, IPv6",
         [[suite("connections", suites.local, select=[*REST, "-k", CONNECTIONS])]],
@@ -145,7 +153,7 @@ PARTS = {
             f"real VFs, bonds, ipvlan, DPDK and RDMA in the VM ({shard[2:]})",
             [[suite(name, suites.vm, select=[*REST, shard, NO_PROGRAMS])]],
         )
-        for name, shard in shards("vm", 3)
+        for name, shard in shards("vm", 4)
     },
     "kernels": Part(
         "no Landlock, no IPv6, an older kernel with many VFs, cgroups v2",

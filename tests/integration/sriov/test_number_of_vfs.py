@@ -95,7 +95,8 @@ def test_count_above_the_limit_creates_as_many_as_the_adapter_has(adapter_node):
 @pytest.mark.needs_igb
 def test_administrator_changes_the_number_of_unused_vfs(procs, rundir):
     """The network has no count, so it accepts any number. The kernel requires the write of 0."""
-    pf = sriovlib.pfs()[0]
+    pf, other = sriovlib.pfs()
+    sriovlib.set_count(other, 0)  # an earlier test may have left some
     sriovlib.set_count(pf, 2)
     node = Node(procs, rundir)
     try:
