@@ -54,8 +54,11 @@ def test_calls_for_a_filtered_pod_stay_within_the_table(procs, rundir, world):
         network = NETWORK | {"antiSpoofing": True, "ingress": []}
         node.start_networks(network, statd=("--watch-interval", "6", *ENDPOINT))
         use, calls = node.use("lan-0"), node.proxy.calls
+        # statd tries the example again if the parent changes meanwhile
         wait_for(
-            lambda: calls.count("device.attach") == 2 and node.proxy.quiet(), 10, "the example"
+            lambda: calls.count("device.attach") >= 2 and node.proxy.is_idle_for(0.4),
+            10,
+            lambda: f"the example, after {calls},",
         )
         use.prepare()
         calls.clear()

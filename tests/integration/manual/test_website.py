@@ -17,7 +17,8 @@ from procs import ROOT
 def site(tmp_path_factory):
     out = tmp_path_factory.mktemp("site")
     sphinx = ["/usr/bin/python3", "-m", "sphinx", "-qW", "-c", "scripts/website"]
-    subprocess.run([*sphinx, ".", out], cwd=ROOT, check=True, timeout=600)
+    # The scheduler divides the processors among sessions first, and that of pytest is crowded.
+    subprocess.run([*sphinx, ".", out], cwd=ROOT, check=True, start_new_session=True)
     return out
 
 
