@@ -534,6 +534,26 @@ static bool is_shared(const struct flags *flags)
 	return is_same;
 }
 
+struct top {
+	struct holder *holder;
+};
+static const struct rec_field top_fields[] = {
+	REC_SUB(struct top, holder, "holder", REC_OPTIONAL, struct holder, &rec_holder, "holder"),
+};
+static REC_DESC(rec_top, struct top, "top", top_fields, NULL, "top");
+
+/* Both records have only zeros. */
+START_TEST(test_freeze_shares_no_record_of_another_size)
+{
+	static struct flags larger;
+	static struct holder smaller;
+	cleanup_free struct holder *one = rec_freeze(&rec_holder, &(struct holder){&larger}, NULL, NULL);
+	cleanup_free struct top *other = rec_freeze(&rec_top, &(struct top){&smaller}, NULL, NULL);
+
+	ck_assert_ptr_ne(one->flags, other->holder);
+}
+END_TEST
+
 START_TEST(test_freeze_shares_records_of_flags)
 {
 	static char name[] = "a";
@@ -688,6 +708,7 @@ int main(void)
 	tcase_add_loop_test(tc, test_freeze, 0, COUNT(round_trips));
 	tcase_add_test(tc, test_freeze_shares_what_is_the_same);
 	tcase_add_test(tc, test_freeze_shares_unset_records);
+	tcase_add_test(tc, test_freeze_shares_no_record_of_another_size);
 	tcase_add_test(tc, test_freeze_shares_records_of_flags);
 	tcase_add_test(tc, test_strict_in_any_case);
 	tcase_add_test(tc, test_modes);
