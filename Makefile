@@ -37,6 +37,9 @@
 # Every *.c of a directory is compiled: there is no list of files to maintain.
 # The targets of the tests are in scripts/tests.mk, those of a release in scripts/release.mk.
 
+# The search for built-in rules takes over a second at each start.
+MAKEFLAGS += --no-builtin-rules
+
 BUILD ?= release
 WERROR ?= 0
 PREFIX ?= /usr

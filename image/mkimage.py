@@ -75,8 +75,9 @@ def libraries_in(sysroot, program):
 
 
 def gzipped(data: bytes) -> bytes:
-    """Without a timestamp. This memLevel gives shorter blocks than the default, which compress machine code better."""
-    compressor = zlib.compressobj(9, wbits=16 + zlib.MAX_WBITS, memLevel=6)
+    """Without a timestamp. This memLevel gives shorter blocks than the default, which compress
+    machine code better. Level 9 saves 0.3 % more, and takes 2.5 times as long."""
+    compressor = zlib.compressobj(7, wbits=16 + zlib.MAX_WBITS, memLevel=6)
     return compressor.compress(data) + compressor.flush()
 
 

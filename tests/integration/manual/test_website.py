@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The web site as Sphinx makes it with scripts/website: links, anchors, and the search."""
 
+import fcntl
 import os
 import pathlib
 import re
@@ -10,16 +11,37 @@ import urllib.parse
 
 import pytest
 
+import tools
 from procs import ROOT
 
 
 @pytest.fixture(scope="module")
 def site(tmp_path_factory):
-    out = tmp_path_factory.mktemp("site")
-    sphinx = ["/usr/bin/python3", "-m", "sphinx", "-qW", "-c", "scripts/website"]
-    # The scheduler divides the processors among sessions first, and that of pytest is crowded.
-    subprocess.run([*sphinx, ".", out], cwd=ROOT, check=True, start_new_session=True)
-    return out
+    """Sphinx makes only the pages again whose source is newer, so the cache has a copy of the
+    sources. It begins anew if a page comes or goes, or the last run has not succeeded."""
+    pages = [path for path in ROOT.rglob("*.md") if "build" not in path.relative_to(ROOT).parts]
+    pages += [*ROOT.glob("k8s/*/*.yaml"), *ROOT.glob("docs/pictures/*")]
+    settings = [ROOT / name for name in ("VERSION", "scripts/links.py", "scripts/website/conf.py")]
+    key = "\n".join(sorted(str(path.relative_to(ROOT)) for path in pages))
+    key += "".join(path.read_text() for path in settings)
+    kept = tools.cache() / "site"
+    with open(tools.cache() / "site.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        stamp = kept / "key"
+        if kept.exists() and not (stamp.exists() and stamp.read_text() == key):
+            shutil.rmtree(kept)
+        stamp.unlink(missing_ok=True)
+        for path in *pages, *settings:
+            copy = kept / "source" / path.relative_to(ROOT)
+            if not copy.exists() or copy.read_bytes() != path.read_bytes():
+                copy.parent.mkdir(parents=True, exist_ok=True)
+                shutil.copyfile(path, copy)
+        sphinx = ["/usr/bin/python3", "-m", "sphinx", "-qW", "-c", "scripts/website"]
+        sphinx += ["-d", kept / "doctrees", ".", kept / "html"]
+        # The scheduler divides the processors among sessions first, and that of pytest is crowded.
+        subprocess.run(sphinx, cwd=kept / "source", check=True, start_new_session=True)
+        stamp.write_text(key)
+        return shutil.copytree(kept / "html", tmp_path_factory.mktemp("site"), dirs_exist_ok=True)
 
 
 @pytest.mark.slow
