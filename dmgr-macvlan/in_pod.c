@@ -286,6 +286,33 @@ int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	return d->host->plans ? siblings_check_change(ctx, d->state, err) : 0;
 }
 
+/* The checks of siblings and of the node's links keep it from changing the mode of other ipvlans. */
+int macvlan_lan_probe(void *ctx, struct manager_device *d, const struct device_attach *a,
+	const struct link_ends *ends, struct err *err)
+{
+	cleanup_link_info struct link_info example = {}, lower = {}, link = {};
+	struct child_state *s = d->state;
+	struct new_child child;
+
+	if (child_check_example(ctx, d, &example, err) < 0 ||
+		siblings_check(ctx, s, d->mark, err) < 0 ||
+		lower_open(ctx, s, &lower, err) < 0 ||
+		node_links_check(d->host, &lower, s, err) < 0)
+		return -1;
+	str_replace(&s->mac, a->lan_probe->mac);
+	child = describe_child(s, a->if_name);
+	child.parent = lower.ifindex;
+	child.netns_fd = ends->pod_netns_fd;
+	child.ifindex = choose_index(ends, s);
+	if (nl_child_add(ends->host, &child, err) < 0)
+		return explain(s, err);
+	if (nl_link_get_by_index(ends->pod, child.ifindex, &link, err) < 0 ||
+		(link.addr_gen_mode >= 0 && nl_link_set_addr_gen_mode(ends->pod, link.ifindex,
+						    IN6_ADDR_GEN_MODE_NONE, err) < 0))
+		return -1;
+	return nl_link_set_up(ends->pod, link.ifindex, true, err);
+}
+
 /* --- setting up --------------------------------------------------------------------------- */
 
 [[nodiscard]] static int mark(

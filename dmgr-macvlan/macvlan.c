@@ -129,6 +129,7 @@ const struct manager_ops macvlan_ops = {
 	.tidy = tidy,
 	.attach = macvlan_attach,
 	.stand_in = macvlan_stand_in,
+	.lan_probe = macvlan_lan_probe,
 	.rdma = macvlan_rdma,
 	.open_rdma = macvlan_open_rdma,
 	.sysfs = sysfs_of,

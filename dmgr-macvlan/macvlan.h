@@ -146,6 +146,8 @@ manager_device_op macvlan_restore, macvlan_setup;
  * claims do not count. *ret is the link that the child would be on, or the parent if the manager would create that link. */
 [[nodiscard]] int child_check_example(
 	struct macvlan *m, struct manager_device *d, struct link_info *ret, struct err *err);
+[[nodiscard]] int macvlan_lan_probe(void *ctx, struct manager_device *d,
+	const struct device_attach *a, const struct link_ends *ends, struct err *err);
 [[nodiscard]] int macvlan_stand_in(void *ctx, struct manager_device *d, const char *if_name,
 	const struct link_ends *ends, struct err *err);
 [[nodiscard]] int macvlan_free(void *ctx, struct manager_device *d, struct err *err);

@@ -5,6 +5,7 @@ kind: Kustomization
 resources:
   - crds/ciliumnetworkdrivernodeconfigs.yaml
   - crds/ciliumnetworkdriverclusterconfigs.yaml
+  - crds/networks.yaml
   - rbac.yaml
   - admission.yaml
   - one-pod.yaml

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # With these values the chart is the same as k8s/kustomization.yaml.
 
-# The networks for pods, see docs/networks.md and docs/reference/networks.md. With any, the chart configures all nodes and makes a
-# DeviceClass for each. It then runs the operator, which replaces or deletes all NodeConfigs, and whatever else the networks need.
+# The networks for pods, see docs/networks.md and docs/reference/networks.md. With any, the chart configures all nodes. It then runs the
+# operator, which replaces or deletes all NodeConfigs and makes a DeviceClass for each network, and whatever else the networks need.
 networks: []
 #  - name: lan
 #    subnet: 192.168.1.0/24
@@ -26,14 +26,15 @@ nodeConfig: {}
 #  # Lets pods reach the other nodes through their second interface, past NetworkPolicies; see docs/routes.md.
 #  nodesViaEth0: false
 
-# Lets one change go on although it cuts running pods off from their router. The status of the stopped rollout names the ID of
-# that change; see docs/plan-and-test.md.
+# Lets one change go on although it cuts pods off from their router, or removes their network. The status of the rollout names the ID
+# of that change; see docs/plan-and-test.md. Write commas between several IDs.
 acceptChange: ""
 
 # The container image with all of netclaim's programs.
 image:
-  # The name of the image, with its registry and without a tag.
-  repository: localhost/netclaim
+  # The name of the image, with its registry and without a tag. If it is empty, `helm upgrade` keeps the installed image and its
+  # `imagePullSecrets`; the tag and the architectures only within one version of the chart. A first installation takes `localhost/netclaim`.
+  repository: ""
   # The tag of the image. If it is empty, the tag is the version of the chart, without a suffix that begins with "+".
   tag: ""
   # When the kubelet pulls the image: `Always`, `IfNotPresent` or `Never`.
@@ -84,9 +85,9 @@ ipamDhcp:
   # Runs the daemon even if no network needs it.
   enabled: false
 
-# The operator creates the configurations of nodes from ClusterConfigs, and deletes all others; see k8s/operator/operator.yaml.
+# The operator creates the configurations of nodes from Networks and ClusterConfigs, and deletes all others; see k8s/operator/operator.yaml.
 operator:
-  # Runs the operator even without networks or pools. It is off by default, because Cilium's operator may do this work already.
+  # Runs the operator even without networks or pools, as Network objects need. It is off by default, because Cilium's operator may do this work already.
   enabled: false
 
 # DNS names for the addresses of claimed devices; see docs/names.md and k8s/names/names.yaml.

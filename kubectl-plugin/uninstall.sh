@@ -56,6 +56,17 @@ delete_in_namespace() {
 	for name in operator names network-status; do kube_delete leases "$1" --field-selector="metadata.name=netclaim-$name"; done
 }
 
+# Without the operator, nothing else would remove its finalizer, and a Network could not be deleted.
+release_networks() {
+	case $known in *networks.netclaim.io*) ;; *) return 0 ;; esac
+	# shellcheck disable=SC2016 # variables of the template
+	held=$(kube get networks.netclaim.io -o 'go-template={{range $network := .items}}{{range $i, $name := .metadata.finalizers}}
+		{{- if eq $name "netclaim.io/pods"}}{{$network.metadata.name}}:{{$i}} {{end}}{{end}}{{end}}')
+	for each in $held; do
+		kube patch networks.netclaim.io "${each%:*}" --type=json --patch="[{\"op\": \"remove\", \"path\": \"/metadata/finalizers/${each#*:}\"}]"
+	done
+}
+
 # Without the ClusterRoleBindings, as after "helm uninstall", netclaim's objects cannot be told from those of a tenant.
 report_other_namespaces() {
 	others=$(kube get daemonsets,deployments,configmaps --all-namespaces --selector="$OWN_OBJECTS" -o \
@@ -91,17 +102,18 @@ uninstall() {
 	for name in events endpoints; do
 		kube_delete rolebindings,roles --namespace=default --selector="$OWN_OBJECTS" --field-selector="metadata.name=netclaim-operator-$name"
 	done
-	kube_delete "$(with_known clusterrolebindings,clusterroles,validatingadmissionpolicybindings,validatingadmissionpolicies \
+	kube_delete "$(with_known clusterrolebindings,clusterroles,deviceclasses.resource.k8s.io,validatingadmissionpolicybindings,validatingadmissionpolicies \
 		mutatingadmissionpolicybindings mutatingadmissionpolicies securitycontextconstraints.security.openshift.io)" --selector="$OWN_OBJECTS"
+	release_networks
 	kube_delete endpointslices --all-namespaces --selector=endpointslice.kubernetes.io/managed-by=netclaim-names
 	# Cilium's driver has the same name, so the slices may be Cilium's. If not, the kubelets delete them soon.
 	[ -z "$cilium" ] || drivers=''
 	for name in $drivers; do kube_delete resourceslices.resource.k8s.io --field-selector="spec.driver=$name"; done
 	[ -z "$is_home_assumed" ] || report_other_namespaces
 	if [ -n "$1" ]; then
-		kube_delete customresourcedefinitions ciliumnetworkdriverclusterconfigs.cilium.io ciliumnetworkdrivernodeconfigs.cilium.io
+		kube_delete customresourcedefinitions ciliumnetworkdriverclusterconfigs.cilium.io ciliumnetworkdrivernodeconfigs.cilium.io networks.netclaim.io
 		echo "netclaim is removed."
 	else
-		echo "netclaim is removed. Its CRDs stay, with the remaining NodeConfigs and ClusterConfigs; --crds deletes them."
+		echo "netclaim is removed. Its CRDs stay, with the remaining Networks, NodeConfigs and ClusterConfigs; --crds deletes them."
 	fi
 }

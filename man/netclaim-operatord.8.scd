@@ -22,11 +22,15 @@ each of these nodes. *netclaim-statd*(8) reads this object on the node. A Cluste
 a selector, or with an empty one, selects every node. The labels are those of the Node. If there are
 CiliumNodes when operatord starts, a node also has the labels of its CiliumNode whose keys the Node lacks.
 
+operatord also watches the Networks (_networks.netclaim.io_). It adds each to the networks of the nodes that it selects, also on a node that no
+ClusterConfig selects. They follow the ClusterConfig's own networks, in the order of their age. If a ClusterConfig and a Network have a network of one
+name, the one that is already rolled out is served, and the other has the reason _Conflict_.
+
 A node belongs to one ClusterConfig: the oldest that selects it, or among equally old ClusterConfigs the
 first by name. If a ClusterConfig selects a node that belongs to another ClusterConfig, it applies to no node at all.
 Its condition _cilium.io/ConflictingClusterConfiguration_ is _True_ until the conflict is resolved.
 
-operatord deletes every NodeConfig that no ClusterConfig selects, and overwrites changes by other
+operatord deletes every NodeConfig that no ClusterConfig or Network selects, and overwrites changes by other
 clients. *This includes NodeConfigs that were made by hand*: the log and the Event _Deleted_ or _Replaced_ report it. Do not
 run operatord beside an operator of Cilium whose network driver is enabled. A NodeConfig that is restored from a backup gets the annotation
 _netclaim-adopted_; by that write, the node knows that operatord manages the object. An unselected node that has addresses
@@ -54,6 +58,10 @@ received it, run it and refuse it. It also shows whether the rollout is complete
 _RolledOut_ says why. The column _APPLIED_ counts the nodes that run the configuration. _LACKING_ counts those of them that lack a network or
 addresses. A node that has lost a network by the change is counted neither there nor under _REFUSED_.
 
+Each network has a rollout of its own, whether it is a Network or in a ClusterConfig's list. The rest of a ClusterConfig's spec has one more. This section describes
+one such rollout, and its _spec_ is that of the network. A NodeConfig combines what each rollout gives to that node. The condition of a ClusterConfig is about all its rollouts,
+and joins the messages of the stopped ones. If a node refuses a NodeConfig, each rollout that this write has changed stops.
+
 A node without a NodeConfig gets one at once. A change reaches *--max-unavailable* nodes at a
 time, and further nodes follow as these nodes report that they run it.
 
@@ -61,9 +69,9 @@ operatord first checks the spec with the code of *netclaim-statd*(8), for each c
 If it has a mistake, the rollout stops before it reaches a node.
 
 The rollout also stops if a node refuses the configuration, loses a network that it offered, or does not run the
-configuration within *--deadline*. _status.stopped_ names that node, so the rollout stays stopped while the node is off, and after it is deleted.
+configuration within *--deadline*. _status.stopped_ names that node, and _status.alsoStopped_ has the stops of further networks, so the rollout stays stopped while the node is off, and after it is deleted.
 The rollout continues when that node runs the configuration, when its labels select other networks, when the spec changes, or when the
-ClusterConfig's annotation _netclaim-retry_ gets a new value. Nodes with such problems are the first to get the next change.
+object's annotation _netclaim-retry_ gets a new value. _netclaim-retry-NAME_ does that for one network of a ClusterConfig. Nodes with such problems are the first to get the next change.
 
 _status.lastGood_ has the last spec that all Ready nodes have run, if it has at most 512 KiB. While a rollout is stopped, these nodes get that spec,
 as *Setting nodes back* describes:
@@ -77,12 +85,12 @@ as *Setting nodes back* describes:
 
 A node on which the change works keeps it. A node that was off during a complete rollout gets the new spec, and has no fallback if it cannot run it.
 
-For the library kstatus, which Flux and Helm use, the ClusterConfig has the condition _Ready_. While _Ready_ is _False_, it also has one of these:
+For the library kstatus, which Flux and Helm use, a ClusterConfig or Network has the condition _Ready_. While _Ready_ is _False_, it also has one of these:
 _Reconciling_ while a change has not reached all Ready nodes, or _Stalled_ while an administrator must act.
 
 A node that cannot offer a new network does not stop the rollout. Neither does a node whose problems all existed
 before the change; the operator notes these in the NodeConfig's annotations _netclaim-lacked-before_ and _netclaim-lacked-codes_.
-While the _nodeSelector_ of a network is invalid, no node gets the change.
+While the _nodeSelector_ of a network is invalid, no node gets the change of that network.
 
 A node that is not Ready does not count towards *--max-unavailable*, and stops a change only by its last report.
 It gets the change when another node runs it.
@@ -93,13 +101,14 @@ never sent a report, operatord waits for it no longer than *--silence*.
 ## A change that cuts pods off
 
 A node reports a change as applied only after it has updated and inspected its running pods. Until then its condition _Applied_ may have the reason
-_InspectingPods_. The reason is _PodsCutOff_, and the message names the network and the cause, in two cases:
+_InspectingPods_. The reason is _PodsCutOff_, and the message names the network and the cause, in three cases:
 
 - A next hop in the network's own configuration has replaced another one and is silent, while the replaced one answers.
 - A running pod has an address from a range that is now the network's gateway.
+- The network's router is silent by a new _parent_ or _vlan_; see *Trials of a parent or VLAN* in *netclaim*(5).
 
 A gateway that a claim has chosen does not count, and neither does the outage of an unchanged router.
-If the network's pods end before the verdict, the node waits up to a minute for a new one. A node without pods of the network cannot notice the mistake.
+If the network's pods end before the verdict, the node waits up to a minute for a new one. A node without pods of the network cannot notice a wrong next hop.
 Pods are not inspected for a change if their network has _watch: false_, or statd has *--watch-interval=0*.
 
 operatord blames the change only if it gives that network other next hops or another link on that node than the last good spec does. These fields count:
@@ -114,8 +123,8 @@ A report about any other network stops nothing. So a change of _mtu_, of a range
 If the change is blamed, all nodes are set back to the last good spec, whatever happens to the pods afterwards. _RolledOut_ has the reason _InProgress_ while the
 reporting node returns, and then _Stopped_.
 
-The message of the stopped rollout has an ID, which is a hash of the last good spec, its generation, and the present spec. If the ClusterConfig's annotation
-_netclaim-accept-change_ has this ID, the change goes to all nodes although it cuts pods off. The annotation has no effect on another change,
+The message of the stopped rollout has an ID, which is a hash of the last good spec, its generation, and the present spec. If the object's annotation
+_netclaim-accept-change_ has this ID, alone or in a list with commas, the change goes to all nodes although it cuts pods off. The annotation has no effect on another change,
 nor on the same change when it is made again after a later rollout.
 The chart sets it from the value _acceptChange_. A new value of _netclaim-retry_ instead tries the change again, with all checks.
 
@@ -147,6 +156,19 @@ A new node gets the last good value of that field. A node that refuses a valid v
 Nodes are set back *--max-unavailable* at a time: first those whose pods are cut off, then those with other problems, then the others that have the change.
 After a change that cuts pods off, the nodes that it has not reached get the kept values last, unless a node fails with these values.
 operatord waits for each node's report until *--deadline*, or for a minute if the node does not answer at all. A node that is not Ready is set back at once.
+
+## Removing a network
+
+A network that is deleted or left out stays on all its nodes while any of them reports a pod of it in _status.podsOfNetworks_, or does not report that
+number. _RolledOut_ then has the reason _InUse_, and its message has an ID for _netclaim-accept-change_. A node that is declared off does not count.
+Afterwards the removal is rolled out like a change. A Network has the finalizer _netclaim.io/pods_ until no node has it.
+The networks of a ClusterConfig that is itself deleted go at once.
+
+## DeviceClasses
+
+operatord keeps the DeviceClass _NAME.DRIVER_ for each network that nodes may run, also for the last good version of a stopped one. The class has the label
+_app.kubernetes.io/name=netclaim-operator_, and operatord writes no class without it. If another client changes the selectors or the configuration
+of a class, operatord removes that label. It makes no class while another one has the network's extended resource.
 
 # ADDRESSES
 
@@ -416,8 +438,12 @@ refusal.
 	The directory of the container's token and certificate authority. The default is
 	_/var/run/secrets/kubernetes.io/serviceaccount_.
 
+*--driver*=_NAME_
+	The driver in the DeviceClasses of Networks, and on nodes that no ClusterConfig selects. The default is
+	_networkdriver.cilium.io_.
+
 *--max-unavailable*=_NUMBER_
-	How many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage. The
+	How many nodes get the change of one network or configuration at the same time, or a percentage. The
 	default is _10%_.
 
 	A percentage is of the ClusterConfig's nodes, and is rounded up. The limit also applies when nodes are set back.
@@ -556,11 +582,11 @@ refusal.
 	Whether a ClusterConfig applies to no node, because an older one has one of its nodes.
 
 *netclaim_operator_stopped*{config} (gauge)
-	Whether no further node gets a changed ClusterConfig, because it has a mistake or a node does not run
-	it.
+	Whether no further node gets a change of a ClusterConfig or Network, because it has a mistake or a node
+	does not run it.
 
 *netclaim_operator_rollout*{config,reason} (gauge)
-	The reason of a ClusterConfig's condition RolledOut; always 1.
+	The reason of the condition RolledOut of a ClusterConfig or Network; always 1.
 
 	_reason_ is, for example, _Complete_, _InProgress_ or _Stopped_.
 
@@ -596,7 +622,7 @@ refusal.
 *netclaim_operator_writes_total*{object,result} (counter)
 	Writes to the API server that have ended.
 
-	_object_ is _nodeconfig_, _clusterconfig\_status_ or _addresses_, _result_ is _ok_ or _error_.
+	_object_ is _nodeconfig_, _clusterconfig\_status_, _network_, _deviceclass_ or _addresses_, _result_ is _ok_ or _error_.
 
 *process_cpu_seconds_total* (counter)
 	Processor time of operatord, of user and system.

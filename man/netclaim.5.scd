@@ -1698,6 +1698,23 @@ is new, or when its kernel has asked a router in vain.
 With _interface.plain_, a look sends nothing. With _watch: false_ in the network or pool there is no look, and no
 problem _router-lost_. netclaim does not watch a receive queue, or a device that Multus has attached.
 
+## Trials of a parent or VLAN
+
+A node whose NodeConfig is the operator's also asks a network's routers without a pod, by an ARP probe or its IPv6 equivalent. The parent sends it for an untagged
+network. For a macvlan or ipvlan in a VLAN, a temporary interface sends it; a macvlan always has the same MAC address. A trial ends at the first answer, or
+after five probes in five seconds. The node makes one:
+
+- when its pods have first heard the network's router. Some switches drop such probes, so later trials count only if this one has succeeded.
+- when the network gets another _parent_ or _vlan_. If the routers are silent, the condition _Applied_ has the reason _PodsCutOff_, and the operator undoes the change.
+  Routers outside the network's present subnets are not asked.
+- when a pod has lost its router. If the routers are silent, the network has _routerLost_ in the condition _NetworksOffered_.
+
+After such a silence the node sends one probe every 15 seconds, until a router answers. While a network has _routerLost_ and the pods of another node hear their
+router, the operator lists it in the NodeConfig's annotation _netclaim-avoided-networks_, and the node publishes no device of it.
+
+There is no trial without CAP_NET_RAW, for the types _nic_ and _infiniband_, or in a VLAN for the types _bridge_ and _sriov_ and the modes _passthru_, _source_, _l3_
+and _l3s_. Without a successful trial, a network has _routerLost_ while it has pods on the node and all of them have lost their router. With _watch: false_ neither applies.
+
 ## Packets that netclaim sends
 
 Switches with ARP inspection turn a port off above 15 ARP packets a second, and many routers drop the excess. So each parent, PF or whole NIC
@@ -1705,7 +1722,7 @@ has these budgets for ARP and neighbor discovery. A parent with a name like _eth
 
 [[ *for*
 :[ *packets in any second*
-|  the watch, the inspections, and the announcements of running pods
+|  the watch, the inspections, the trials, and the announcements of running pods
 :  5
 |  *statctl diagnose*
 :  5 more

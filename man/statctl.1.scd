@@ -671,6 +671,12 @@ _TABLE_ is *devices* (or in full *networkdriver-dra-devices*) or *allocations*
 	_globalNamespaces_, remove the limits from their networks yourself. Without this option, all namespaces
 	may use every network.
 
+*--network-objects*
+	Make convert print Network objects instead of the chart's values.
+
+	Each network becomes one document for *kubectl apply*. The annotation of Multus cannot ask for a Network,
+	so the objects have no _definitions_ and no _replacesResource_, and each pod needs the limit of its network.
+
 *--kubeconfig*=_FILE_
 	How to reach the API server, by default as kubectl.
 

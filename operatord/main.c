@@ -17,9 +17,11 @@ static const struct cli_option options_table[] = {
 		"use this context of the kubeconfig instead of its current one")},
 	{CLI_OPTION(struct operator_options, service_account_dir, "service-account-dir",
 		CLI_PATH, "DIR", "the directory of the container's token and certificate authority")},
+	{CLI_OPTION(struct operator_options, driver, "driver", CLI_TEXT, "NAME",
+		"the driver in the DeviceClasses of Networks, and on nodes that no ClusterConfig selects")},
 	{CLI_OPTION(struct operator_options, max_unavailable, "max-unavailable", CLI_TEXT,
 		"NUMBER",
-		"how many nodes of a ClusterConfig get a changed configuration at the same time, or a percentage")},
+		"how many nodes get the change of one network or configuration at the same time, or a percentage")},
 	{CLI_OPTION(struct operator_options, deadline_s, "deadline", CLI_UINT, "SECONDS",
 		"how long a node may take to run a changed configuration before the others have to wait"),
 		.min = 1, .max = 86400},
@@ -79,7 +81,7 @@ static const struct cli cli = {
 		return err_set(err, ERR_INVALID, "--wait-applied cannot be used with --names or --metrics-address");
 	if (options->network_status && (options->names || options->wait_applied_s))
 		return err_set(err, ERR_INVALID, "--network-status cannot be used with --names or --wait-applied");
-	if (check_driver_name(options->network_status_driver, err) < 0)
+	if (check_driver_name(options->driver, err) < 0 || check_driver_name(options->network_status_driver, err) < 0)
 		return -1;
 	return check_driver_name(options->names_driver, err);
 }
@@ -124,6 +126,7 @@ int main(int argc, char **argv)
 		.deadline_s = 600,
 		.silence_s = 60,
 		.address_hold_s = 86400,
+		.driver = "networkdriver.cilium.io",
 		.names_driver = "networkdriver.cilium.io",
 		.network_status_driver = "networkdriver.cilium.io",
 	};

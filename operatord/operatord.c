@@ -13,10 +13,13 @@
 #include "operatord/operatord.h"
 
 #include "common/base/log.h"
+#include "common/kube/objects/network_object.h"
+#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/division/division.h"
 #include "operatord/leader/controller.h"
 #include "operatord/writes/ledger_calls.h"
+#include "operatord/writes/status_writer.h"
 #include "statd/config/config.h"
 
 #define LEASE_NAME   "netclaim-operator"
@@ -107,7 +110,7 @@ static void on_event(void *ctx, enum kube_event event, const json_t *object)
 		!division_is_current(&o->world, wall_ms() / 1000))
 		decide_soon(o);
 	else if (watched->source == SOURCE_OBJECTS && election_holds(&o->election))
-		decide_at(o, MAX(writer_counts_due(&o->writer), now_ms() + SETTLE_MS));
+		decide_at(o, MAX(status_counts_due(&o->world), now_ms() + SETTLE_MS));
 }
 
 static void on_synced(void *ctx, const char *resource_version)
@@ -126,6 +129,13 @@ static void on_failed(void *ctx, const struct kube_error *error, uint64_t retry_
 {
 	const struct watched *watched = ctx;
 
+	if (watched->source == SOURCE_NETWORKS && error->status == 404) {
+		if (!watched->o->world.synced[SOURCE_NETWORKS]) {
+			LOG(WARN, NO_FIELDS, "the API server does not know the kind " NETWORK_KIND ": " ADVICE_APPLY_CRDS);
+			on_synced(ctx, "0");
+		}
+		return;
+	}
 	kube_log_retry(watched->o->kube, error, "cannot watch; retrying");
 	if (watched->source == SOURCE_LEDGER) {
 		str_replace(&watched->o->world.ledger.trouble, error->err.message);
@@ -268,26 +278,11 @@ void operatord_stop(void *ctx)
 
 /* --- starting ----------------------------------------------------------------------------- */
 
-/* With statd's own code, so the operator and the nodes of one release agree. */
-static char *find_mistake(const json_t *spec)
-{
-	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND,
-		"metadata", "name", "node", "spec", json_is_object(spec) ? json_shared(spec) : json_object());
-	struct node_config config;
-	struct err err;
-
-	if (config_decode(object, NULL, NULL, &config, &err) < 0) {
-		str_sanitize(err.message);
-		return xstrdup(err.message);
-	}
-	config_fini(&config);
-	return NULL;
-}
-
 int operatord_open(struct operatord *o, uv_loop_t *loop, const struct operator_options *options,
 	struct err *err)
 {
-	*o = (struct operatord){.loop = loop, .options = options, .decide_ms = UINT64_MAX, .world.check_spec = find_mistake};
+	*o = (struct operatord){.loop = loop, .options = options, .decide_ms = UINT64_MAX,
+		.world = {.check_spec = config_find_mistake, .driver = options->driver}};
 	if (rollout_parse_max(options->max_unavailable, &o->limits, err) < 0)
 		return -1;
 	o->limits.deadline_ms = (uint64_t)options->deadline_s * 1000;
@@ -333,7 +328,11 @@ void operatord_start(struct operatord *o)
 	o->watched[SOURCE_API_SERVER].query = "fieldSelector=metadata.name%3Dkubernetes";
 	o->watched[SOURCE_LEDGER].path = kube_path("v1", o->options->lease_namespace, "configmaps", NULL, NULL);
 	o->watched[SOURCE_LEDGER].query = "fieldSelector=metadata.name%3D" LEDGER_NAME;
+	o->watched[SOURCE_NETWORKS].path = kube_path(NETWORK_API_VERSION, NULL, NETWORK_RESOURCE, NULL, NULL);
+	o->watched[SOURCE_CLASSES].path = kube_path(CLASS_VERSION, NULL, CLASSES, NULL, NULL);
 	watch(o, SOURCE_CONFIGS);
+	watch(o, SOURCE_NETWORKS);
+	watch(o, SOURCE_CLASSES);
 	watch(o, SOURCE_OBJECTS);
 	watch(o, SOURCE_LEDGER);
 	watch(o, SOURCE_SERVICES);

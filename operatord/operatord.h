@@ -17,6 +17,7 @@ struct operator_options {
 	const char *user;
 	const char *lease_namespace;
 	int64_t lease_s;
+	const char *driver;
 	const char *max_unavailable;
 	int64_t deadline_s, silence_s, address_hold_s;
 	const char *metrics_address; /* NULL: no metrics are served */

@@ -1,23 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The metrics of the operator, each a row of the table at the end; netclaim-operatord(8)
- * describes them. A ClusterConfig is a label: there are as many as an administrator made. */
+ * describes them. A ClusterConfig or Network is a label: there are as many as an administrator made. */
 #include "common/kube/objects/node_config.h"
 #include "common/metrics/metric_text.h"
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
-#include "operatord/world/fallback.h"
 #include "operatord/operatord.h"
 
 struct scraping {
 	const struct operatord *o;
 	struct buf *out;
 	const struct metric *metric;
-	json_t *networks; /* name of a ClusterConfig -> network_status_list() */
+	json_t *networks; /* title of a ClusterConfig or Network -> network_status_list() */
 };
 
 static void put_nodes(const struct scraping *to)
 {
-	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world) {
+	HASH_FOR_EACH (const struct config, c, to->o->world.configs) {
 		const struct tally *t = &c->tally;
 
 		metric_put(to->out, to->metric, VALUES(c->name, "selected"), (double)t->selected);
@@ -31,58 +30,65 @@ static void put_nodes(const struct scraping *to)
 
 static void put_conflicting(const struct scraping *to)
 {
-	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
+	HASH_FOR_EACH (const struct config, c, to->o->world.configs)
 		metric_put(to->out, to->metric, VALUES(c->name), c->contested != NULL);
 }
 
 static void put_stopped(const struct scraping *to)
 {
-	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
-		metric_put(to->out, to->metric, VALUES(c->name), c->obstacle || config_is_stopped(c));
+	FOR_EACH_CONFIG (c, &to->o->world.objects) {
+		bool is_stopped = false;
+
+		FOR_EACH_UNIT (u, &c->own)
+			is_stopped |= u->progress.obstacle || u->stopped || u->mistake || u->conflict;
+		metric_put(to->out, to->metric, VALUES(c->title), is_stopped);
+	}
 }
 
 /* Reads the stored status, so that all replicas agree with each other and with kubectl. */
 static void put_rollout(const struct scraping *to)
 {
-	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world) {
+	FOR_EACH_CONFIG (c, &to->o->world.objects) {
 		const char *reason = text_at(find_condition(c->status, CONDITION_ROLLOUT), "reason");
 
 		if (*reason)
-			metric_put(to->out, to->metric, VALUES(c->name, reason), 1);
+			metric_put(to->out, to->metric, VALUES(c->title, reason), 1);
 	}
 }
 
 static void put_fields_hidden(const struct scraping *to)
 {
-	FOR_EACH_CLUSTER_CONFIG (c, &to->o->world)
+	HASH_FOR_EACH (const struct config, c, to->o->world.configs)
 		metric_put(to->out, to->metric, VALUES(c->name), c->hidden || c->unstorable);
 }
 
 /* Entries of one network share its name, and their supplies are added up. With once_per_range,
  * those with the same ranges count once. */
-static void put_supply(const struct scraping *to, const struct config *c, const struct supply *first,
+static void put_supply(const struct scraping *to, const struct unit *u, const struct supply *first,
 	double (*value)(const struct supply *s), bool once_per_range)
 {
 	cleanup_ip_set struct ip_set counted = {};
+	bool is_first = true;
 	double sum = 0;
 
-	ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies) {
+	FOR_EACH_SUPPLY (s, &u->supplies) {
 		if (s->is_v6 != first->is_v6 || !str_equal(s->pool, first->pool))
 			continue;
-		if (s < first)
+		if (is_first && s != first)
 			return;
+		is_first = false;
 		if (!once_per_range || ip_set_count_common(&counted, &s->ranges) == 0)
 			sum += value(s);
 		ip_set_add(&counted, &s->ranges);
 	}
-	metric_put(to->out, to->metric, VALUES(c->name, first->pool, first->is_v6 ? "ipv6" : "ipv4"), sum);
+	metric_put(to->out, to->metric, VALUES(u->config->title, first->pool, first->is_v6 ? "ipv6" : "ipv4"), sum);
 }
 
 static void put_supplies(const struct scraping *to, double (*value)(const struct supply *s), bool once_per_range)
 {
-	for (const struct config *c = to->o->world.configs; c && to->o->world.ledger.is_usable; c = skip_fallbacks(c->hh.next))
-		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
-			put_supply(to, c, s, value, once_per_range);
+	FOR_EACH_SUPPLY (s, &to->o->world.supplies)
+		if (to->o->world.ledger.is_usable)
+			put_supply(to, s->piece->unit, s, value, once_per_range);
 }
 
 static double free_of(const struct supply *s)
@@ -140,7 +146,7 @@ static void put_network_waiting(const struct scraping *to)
 
 static void put_writes(const struct scraping *to)
 {
-	static const char *const names[TARGETS] = {"nodeconfig", "clusterconfig_status", "addresses"};
+	static const char *const names[TARGETS] = {"nodeconfig", "clusterconfig_status", "addresses", "network", "deviceclass"};
 
 	for (int i = 0; i < TARGETS; i++) {
 		const struct writer_count *count = &to->o->writer.counts[i];
@@ -168,10 +174,10 @@ static void put_rows(struct scraping *to, const struct process_figures *process)
 			 "Whether a ClusterConfig applies to no node, because an older one has one of its nodes."},
 			.put = put_conflicting},
 		{{"netclaim_operator_stopped", METRIC_GAUGE, {"config"},
-			 "Whether no further node gets a changed ClusterConfig, because it has a mistake or a node does not run it."},
+			 "Whether no further node gets a change of a ClusterConfig or Network, because it has a mistake or a node does not run it."},
 			.put = put_stopped},
 		{{"netclaim_operator_rollout", METRIC_GAUGE, {"config", "reason"},
-			 "The reason of a ClusterConfig's condition RolledOut; always 1."},
+			 "The reason of the condition RolledOut of a ClusterConfig or Network; always 1."},
 			.put = put_rollout},
 		{{"netclaim_operator_fields_hidden", METRIC_GAUGE, {"config"},
 			 "Whether the CRDs lack fields that a ClusterConfig uses."},
@@ -220,7 +226,7 @@ void scrape(void *ctx, const struct process_figures *process, struct buf *out)
 	json_auto_t *networks = json_object();
 	struct scraping to = {.o = ctx, .out = out, .networks = networks};
 
-	for (const struct config *c = to.o->world.configs; c && world_is_synced(&to.o->world); c = skip_fallbacks(c->hh.next))
-		(void)json_object_set_new(networks, c->name, network_status_list(&to.o->world, c));
+	FOR_EACH_CONFIG (c, &to.o->world.objects)
+		(void)json_object_set_new(networks, c->title, network_status_list(&to.o->world, c));
 	put_rows(&to, process);
 }

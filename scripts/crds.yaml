@@ -96,6 +96,12 @@ definitions:
             The addresses that claims on the node have from address pools, each as one address or as FIRST-LAST, and with %NUMBER if it is in an addressSpace. The
             operator gives them to no other node. Absent if the operator has not made this object, or if the node does
             not know all of its claims yet. A freed address may stay in the list for 30 seconds.
+        podsOfNetworks:
+          description: >-
+            The number of claims on the node for each network that has any. The operator removes no network that has some. Absent
+            when addressesInUse is. A number other than 0 may be 30 seconds old.
+          type: object
+          additionalProperties: {type: integer}
         conditions: &conditions
           description: >-
             Accepted is True if the configuration is valid on the node; if not, the node continues with the last valid
@@ -178,6 +184,9 @@ definitions:
                     router:
                       description: It is the last router of its subnet that has answered pods of the network.
                       type: boolean
+                    heardBy:
+                      description: The parent and VLAN by which it has last answered the node's own probe.
+                      type: string
                     mistake:
                       description: It is silent, although the address that it replaces still answers.
                       type: boolean
@@ -223,6 +232,7 @@ definitions:
                   properties:
                     name: &network-name {description: Name of the network., type: string}
                     problem: {description: Why the node does not offer it; absent if it does., type: string}
+                    routerLost: {description: A new pod would not reach the router that has answered earlier ones., type: boolean}
                     offeredWith:
                       description: >-
                         A hash of the settings with which the node last offered it. Beside a problem, it means
@@ -305,7 +315,7 @@ definitions:
       type: object
       default: {observedGeneration: -1} # kstatus calls an object without a status healthy
       properties:
-        observedGeneration: {description: "The metadata.generation that the status is about; -1 until an operator has seen the object.", type: integer, format: int64}
+        observedGeneration: &observed {description: "The metadata.generation that the status is about; -1 until an operator has seen the object.", type: integer, format: int64}
         nodes:
           description: Numbers of nodes.
           type: object
@@ -318,19 +328,31 @@ definitions:
             refused: *refused
             notReady: {description: Selected nodes that are not Ready; absent if there never were any., type: integer}
         lastGood:
-          description: The last spec.spec whose rollout was complete. Nodes run it while a later rollout is stopped.
-          type: object
-          properties: *saved
-        stopped:
-          description: The node that has stopped the rollout. The operator remembers it here, also while that node is off.
+          description: >-
+            A spec.spec with the last version of each network, and of the other fields, whose rollout was complete. Nodes run that
+            version while a later rollout of it is stopped.
           type: object
           properties:
-            node: {description: Name of the node., type: string}
-            message: {description: What the node has reported., type: string}
-            attempt: {description: A hash of the spec and of the annotation netclaim-retry., type: string}
-            variant: {description: A hash of the part of the spec that the node's labels select., type: string}
-            podsCutOff: {description: "The number of the node's running pods that the change has cut off, if that is the cause.", type: integer}
-            undone: {description: "True once that node has returned to the last good spec, or does not report.", type: boolean}
+            <<: *saved
+            unchangedSince:
+              description: The generations of the versions that are older, by the network's name, and by "-" for the other fields.
+              type: object
+              additionalProperties: {type: integer, format: int64}
+        alsoStopped:
+          <<: *list
+          description: The further stopped rollouts, each as in stopped.
+          items: &stop
+            description: The node that has stopped a rollout. The operator remembers it here, also while that node is off.
+            type: object
+            properties:
+              network: {description: The network; absent for the other fields of a ClusterConfig., type: string}
+              node: {description: Name of the node., type: string}
+              message: {description: What the node has reported., type: string}
+              attempt: {description: A hash of the change and of the annotation netclaim-retry., type: string}
+              variant: {description: A hash of the entry that the node's labels select., type: string}
+              podsCutOff: {description: "The number of the node's running pods that the change has cut off, if that is the cause.", type: integer}
+              undone: {description: "True once that node has returned to the last good spec, or does not report.", type: boolean}
+        stopped: *stop
         podsLeftByMultus:
           description: >-
             The pods of the cluster that have Multus's annotation but no claim for it, so that a new sandbox would lack their networks.
@@ -344,12 +366,13 @@ definitions:
               items: {description: "The namespace and the name, with a slash between them.", type: string}
         networks:
           <<: *list
-          description: One element for each name in spec.spec.networks. Updated at most every five seconds.
+          description: One element for each name in spec.spec.networks, and for each network that is left out and still has pods. Updated at most every five seconds.
           items:
             description: One network.
             type: object
-            properties:
+            properties: &counts
               name: *network-name
+              pods: {description: "The claims that have the network on any node, which is one for most pods.", type: integer}
               health:
                 description: The one result for the network, which helm test and kubectl netclaim show.
                 type: object
@@ -399,9 +422,63 @@ definitions:
           description: >-
             cilium.io/ConflictingClusterConfiguration has status True while an older configuration applies to one of the
             nodes, and is absent otherwise. RolledOut has status True if all nodes have the configuration and none is
-            still busy with it; else its reason is InProgress, Stopped, Conflict, InvalidNodeSelector, FieldsHidden or
+            still busy with it; else its reason is InProgress, Stopped, InUse, Conflict, InvalidNodeSelector, FieldsHidden or
             AddressesNotDivided, and its message names the node or the mistake. AddressesExhausted has status True while
             an address pool has no address left for a node that needs one, or no unused address at all; it is absent if
             there are no ranges to divide. Ready, Stalled and Reconciling are for Flux and Helm. Stalled is True while the rollout
             cannot go on without an administrator, and Reconciling while a change is on its way to nodes that are Ready; otherwise
             they are absent, and Ready is True.
+
+  # Its spec has the fields of an entry of networks.
+  - kind: Network
+    apiVersion: netclaim.io/v1alpha1
+    categories: [podnetworks]
+    shortName: ncnet
+    description: >-
+      A network that pods ask for by this object's name. netclaim's operator brings it to the nodes, a few at a time, and makes its
+      DeviceClass. A network that is deleted is served until its last pod has ended.
+    columns:
+      - {name: Nodes, description: Nodes that the network selects., type: integer, jsonPath: .status.nodes.selected}
+      - {name: Offering, description: Those of them that are Ready and have devices of it., type: integer, jsonPath: .status.nodes.offering}
+      - {name: Used, description: Addresses in use; of IPv4 if the network has both families., type: integer, jsonPath: ".status.addresses[0].used"}
+      - {name: Free, description: Addresses that a new pod can get; of the same family., type: integer, jsonPath: ".status.addresses[0].free"}
+      - {name: Pods, description: Pods that have the network., type: integer, jsonPath: .status.pods}
+      - {name: Health, description: "good, warning, bad, in-progress or not-checked.", type: string, jsonPath: .status.health.result}
+      - name: Rollout
+        description: Complete if all nodes have this spec. The condition RolledOut explains any other word.
+        type: string
+        jsonPath: .status.conditions[?(@.type=="RolledOut")].reason
+    nodeGroups:
+      <<: *list
+      maxItems: 256
+      description: >-
+        For nodes that differ: each element has a nodeSelector, and the fields that replace those of the spec on these nodes. A node gets the
+        network only if an element selects it.
+    validations:
+      - rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+        message: the name of a Network has at most 40 lowercase letters, digits and dashes
+      - rule: >-
+          !has(self.spec.definitions) && !has(self.spec.replacesResource) &&
+          (!has(self.spec.nodeGroups) || self.spec.nodeGroups.all(g, !has(g.definitions) && !has(g.replacesResource)))
+        message: >-
+          definitions and replacesResource need the chart's admission policy for the annotation of Multus: put this network into the chart's
+          value networks
+    status:
+      description: State of the network; written by the operator.
+      type: object
+      default: {observedGeneration: -1}
+      properties:
+        <<: *counts
+        observedGeneration: *observed
+        lastGood:
+          description: The last version whose rollout was complete, as the spec of a node. Nodes run it while a later rollout is stopped.
+          type: object
+          properties: *saved
+        stopped: *stop
+        conditions:
+          <<: *conditions
+          description: >-
+            RolledOut is True if all nodes have this spec and none is still busy with it; else its reason is InProgress, Stopped, InUse,
+            Conflict, InvalidNodeSelector, FieldsHidden or AddressesNotDivided, and its message names the cause. AddressesExhausted is
+            as in a ClusterConfig. Ready is True if no change is on its way or stopped, and a pod can ask for the network and get it on
+            some node. While it is False, there is Stalled if an administrator must act, and otherwise Reconciling.

@@ -71,7 +71,7 @@ digest=$(mktemp)
 trap 'rm -f "$digest"' EXIT
 
 # Helm would install a network that every node refuses.
-if [ -n "${VALUES:-}" ] && helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" | grep '^kind: DeviceClass' >/dev/null &&
+if [ -n "${VALUES:-}" ] && helm template "$top/k8s" --kube-version 1.34.0 --values "$VALUES" | grep '^    networks:' >/dev/null &&
 	"$layout/../statctl" --version &>/dev/null; then
 	"$layout/../statctl" check "$VALUES"
 fi
@@ -87,6 +87,7 @@ can_use_kubectl() {
 }
 if can_use_kubectl "$@" && [[ $(kubectl get crd --selector=io.cilium.k8s.crd.schema.version -o name) = *ciliumnetworkdriver* ]]; then
 	options+=(--skip-crds)
+	kubectl apply --server-side --force-conflicts -f "$top/k8s/crds/networks.yaml"
 	echo "deploy: Cilium has installed the CRDs, so they stay as they are. To replace them, run: ${apply_crds[*]}" >&2
 elif can_use_kubectl "$@" && "${apply_crds[@]}" && kubectl wait --for=condition=Established -f "$top/k8s/crds" >/dev/null; then
 	options+=(--skip-crds)

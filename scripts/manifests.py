@@ -26,10 +26,12 @@ Schema = dict[str, Any]
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 RELEASE = (ROOT / "VERSION").read_text().strip()
-GROUP, VERSION = "cilium.io", "v2alpha1"
+OF_CILIUM = "cilium.io/v2alpha1"
 HEAD = """\
 # SPDX-License-Identifier: Apache-2.0
 # Do not edit: "make manifests" writes this file from statd's tables and scripts/crds.yaml.
+"""
+AS_CILIUMS = """\
 # It accepts objects that were written for Cilium's definition of the same name, with its defaults.
 """
 AGE = {"name": "Age", "type": "date", "jsonPath": ".metadata.creationTimestamp"}
@@ -102,25 +104,44 @@ def with_spec(outer: Schema, spec: Schema) -> Schema:
     return outer | {"properties": fields | {"spec": with_spec(fields["spec"], spec)}}
 
 
+def config_spec(own: Schema, spec: Schema) -> Schema:
+    networks = spec["properties"]["networks"] | own["networks"]
+    spec = spec | {"properties": spec["properties"] | {"networks": networks}}
+    return with_spec(own["spec"], spec)
+
+
+def network_spec(own: Schema, spec: Schema) -> Schema:
+    """The object has the name."""
+    fields = dict(spec["properties"]["networks"]["items"]["properties"])
+    del fields["name"]
+    group = {"description": "One group of nodes.", "type": "object", "properties": fields}
+    fields = dict(sorted((fields | {"nodeGroups": own["nodeGroups"] | {"items": group}}).items()))
+    return {"description": "What pods get.", "type": "object", "properties": fields}
+
+
 def definition(own: Schema, spec: Schema) -> Schema:
     kind = own["kind"]
     plural = f"{kind.lower()}s"
-    networks = spec["properties"]["networks"] | own["networks"]
-    spec = spec | {"properties": spec["properties"] | {"networks": networks}}
+    group, version_name = own.get("apiVersion", OF_CILIUM).split("/")
     schema = {
         "description": own["description"],
         "type": "object",
         "required": ["spec"],
         "properties": {
-            "apiVersion": {"description": f"API version, {GROUP}/{VERSION}.", "type": "string"},
+            "apiVersion": {
+                "description": f"API version, {group}/{version_name}.",
+                "type": "string",
+            },
             "kind": {"description": f"Always {kind}.", "type": "string"},
             "metadata": {"type": "object"},
             "status": own["status"],
-            "spec": with_spec(own["spec"], spec),
+            "spec": (network_spec if kind == "Network" else config_spec)(own, spec),
         },
     }
+    if "validations" in own:
+        schema["x-kubernetes-validations"] = own["validations"]
     version = {
-        "name": VERSION,
+        "name": version_name,
         "served": True,
         "storage": True,
         "subresources": {"status": {}},
@@ -128,7 +149,7 @@ def definition(own: Schema, spec: Schema) -> Schema:
         "schema": {"openAPIV3Schema": schema},
     }
     names = {
-        "categories": ["cilium"],
+        "categories": own.get("categories", ["cilium"]),
         "kind": kind,
         "listKind": f"{kind}List",
         "plural": plural,
@@ -138,8 +159,8 @@ def definition(own: Schema, spec: Schema) -> Schema:
     return {
         "apiVersion": "apiextensions.k8s.io/v1",
         "kind": "CustomResourceDefinition",
-        "metadata": {"name": f"{plural}.{GROUP}", "labels": {"app.kubernetes.io/version": RELEASE}},
-        "spec": {"group": GROUP, "scope": "Cluster", "names": names, "versions": [version]},
+        "metadata": {"name": f"{plural}.{group}", "labels": {"app.kubernetes.io/version": RELEASE}},
+        "spec": {"group": group, "scope": "Cluster", "names": names, "versions": [version]},
     }
 
 
@@ -170,7 +191,8 @@ def main(statctl: str, directory: pathlib.Path) -> None:
     for own in parts["definitions"]:
         # through JSON, so that what occurs twice is written twice and not as an alias
         tree = json.loads(json.dumps(definition(own, spec)))
-        text = HEAD + yaml.safe_dump(tree, sort_keys=False, width=110)
+        head = HEAD if "apiVersion" in own else HEAD + AS_CILIUMS
+        text = head + yaml.safe_dump(tree, sort_keys=False, width=110)
         (directory / f"crds/{tree['spec']['names']['plural']}.yaml").write_text(text)
     text = policy((ROOT / "k8s/parameters.yaml").read_text(), schema()["definitions"]["parameters"])
     (directory / "parameters.yaml").write_text(text)

@@ -70,6 +70,8 @@ static const struct cli_option options_table[] = {
 	{OPTION('n', "namespace", multus.namespace, CLI_TEXT, "NAME", "the namespace of the pod, or of objects that name none; without the option it is default")},
 	{OPTION(0, "namespace-isolation", request.isolates_namespaces, CLI_FLAG, NULL,
 		"make convert limit each network to its definition's namespace")},
+	{OPTION(0, "network-objects", request.prints_network_objects, CLI_FLAG, NULL,
+		"make convert print Network objects instead of the chart's values")},
 	{OPTION(0, "kubeconfig", multus.kubeconfig, CLI_PATH, "FILE", "how to reach the API server, by default as kubectl")},
 	{OPTION(0, "kubelet-dir", multus.kubelet_dir, CLI_PATH, "DIR", "the kubelet's directory")},
 	{OPTION(0, "generation", multus.release, CLI_TEXT, "VERSION", "which releases of Multus are meant, by default now"),
@@ -181,6 +183,7 @@ static int check_options(const struct command *command, const struct statctl_opt
 		{"checkpoint", o->multus.checkpoint != NULL, OPTION_MULTUS},
 		{"namespace", o->multus.namespace != NULL, OPTION_MULTUS | OPTION_CHECK | OPTION_CONVERT | OPTION_TEST},
 		{"namespace-isolation", r->isolates_namespaces, OPTION_CONVERT},
+		{"network-objects", r->prints_network_objects, OPTION_CONVERT},
 		{"kubeconfig", o->multus.kubeconfig != NULL, OPTION_MULTUS},
 		{"generation", o->multus.release != NULL, OPTION_MULTUS},
 	};

@@ -28,6 +28,7 @@
 #include "statd/offer/features.h"
 #include "statd/offer/health.h"
 #include "statd/offer/offer.h"
+#include "statd/offer/reach.h"
 #include "statd/reconfigure/config_file.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/outside_limits.h"
@@ -41,13 +42,13 @@
 
 #define RUNTIME_DIR_MODE 0755
 
-static bool changes_pool_addresses(const struct table_commit *commit)
+static bool changes_pods_or_addresses(const struct table_commit *commit)
 {
 	ARRAY_FOR_EACH (const struct table_change, change, commit->changes, commit->n_changes) {
 		const struct alloc_row *row =
 			change->new_rec ? change->new_rec : change->old_rec;
 
-		if (config_interface(row->config)->address_pool)
+		if (!change->new_rec || !change->old_rec || config_interface(row->config)->address_pool)
 			return true;
 	}
 	return false;
@@ -61,7 +62,7 @@ static void on_table_changed(void *ctx, const struct table_commit *commit)
 	if (s->ready &&
 		commit->table == s->tables.allocations) /* before, rows are only restored */
 		history_changed(&s->history, commit);
-	if (commit->table == s->tables.allocations && changes_pool_addresses(commit))
+	if (commit->table == s->tables.allocations && changes_pods_or_addresses(commit))
 		config_status_changed(&s->cluster.status);
 	if (commit->table == s->tables.allocations)
 		health_changed(s, commit);
@@ -357,6 +358,7 @@ static void close_all(struct statd *s)
 	observer_close(s);
 	traffic_close(s);
 	examples_close(s);
+	reach_close(s);
 	for (int i = 0; i < SOCKET_MAX; i++) {
 		rpc_server_free(take_ptr(s->servers[i]));
 		close_fd(&s->socket_fds[i]);

@@ -153,6 +153,9 @@ struct manager_ops {
 	 * there. Then creates a link like the device's in the empty namespace of ends->pod: link_stand_in.h. Returns 1 if no link
 	 * can stand in for it. */
 	int (*stand_in)(void *ctx, struct manager_device *d, const char *if_name, const struct link_ends *ends, struct err *err);
+	/* NULL if no device is in a VLAN by itself. Creates the link of struct lan_probe in that namespace, and brings it up. tidy() must
+	 * follow its end. */
+	int (*lan_probe)(void *ctx, struct manager_device *d, const struct device_attach *a, const struct link_ends *ends, struct err *err);
 	/* NULL if no device has an RDMA device. Gives it to the pod; pod is an RDMA socket there. Returns the
 	 * prepared device. Can be repeated. */
 	int (*rdma)(void *ctx, struct manager_device *d, const struct device_rdma *request,

@@ -29,6 +29,8 @@
 #define TIDY_MS                                                                                \
 	20 /* after an answer others work for the same caller; devices are freed by the dozen, too */
 
+#define LAN_PROBE_MS 10000 /* longer than statd uses that link */
+
 /* result is of the method's type, zeroed. All but -1 are answered with it; what 0 and 1 mean is the method's. */
 typedef int operation(
 	struct manager *m, const void *request, int *fds, void *result, struct err *err);
@@ -489,11 +491,21 @@ static void add_link_note(
 		       : without_not_found(describe_attached(m, mv, &a, r, err), err);
 }
 
+[[nodiscard]] static int add_lan_probe(struct manager *m, struct moving *mv, const struct device_attach *a, struct err *err)
+{
+	if (!m->ops->lan_probe)
+		return err_set(err, ERR_INVALID, "manager '%s' does not support lanProbe", m->ops->type->name);
+	(void)uv_timer_start(&m->tidy, manager_on_tidy, LAN_PROBE_MS, 0);
+	return check_offered(m, a->allocation, false, err) < 0 ? -1 : m->ops->lan_probe(m->ctx, &mv->device, a, &mv->ends, err);
+}
+
 [[nodiscard]] static int try_stand_in(struct manager *m, struct moving *mv,
 	const struct device_attach *a, struct device_try_result *r, struct err *err)
 {
 	int rc = 0;
 
+	if (a->lan_probe)
+		return add_lan_probe(m, mv, a, err);
 	if (attach_enters(a))
 		rc = check_offered(m, a->allocation, false, err) < 0
 			     ? -1

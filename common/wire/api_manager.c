@@ -142,6 +142,10 @@ static const char *const attach_stage_names[] = {[ATTACH_ENTER] = "enter",
 	[ATTACH_PROBE] = "probe",
 	NULL};
 
+static RECORD(rec_lan_probe, struct lan_probe, "link", NULL, "a temporary link",
+	REC_STR(struct lan_probe, mac, "hardwareAddress", REC_OPTIONAL, 0, check_mac,
+		"if it can have its own"));
+
 RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device and a sandbox",
 	REC_SUB(struct device_attach, allocation, "allocation", REC_REQUIRED,
 		struct device_alloc, &rec_device_alloc, "what is attached"),
@@ -155,6 +159,9 @@ RECORD(rec_device_attach, struct device_attach, "attachment", NULL, "a device an
 		"enter and down: into the pod; up: a link that was kept down; running: what has changed; probe: only that"),
 	REC_BOOL(struct device_attach, is_trial, "trial", REC_OPTIONAL,
 		"checks a device of the inventory against the host, and sets up a stand-in for its link"),
+	REC_SUB(struct device_attach, lan_probe, "lanProbe", REC_OPTIONAL, struct lan_probe,
+		&rec_lan_probe,
+		"the stand-in of the trial is a link without addresses on the device's network"),
 	REC_BOOL(struct device_attach, may_be_there, "mayBeThere", REC_OPTIONAL,
 		"it was attached to this sandbox before"),
 	REC_BOOL(struct device_attach, is_repeated, "repeated", REC_OPTIONAL,

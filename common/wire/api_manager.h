@@ -110,6 +110,10 @@ enum attach_stage {
 /* Attach: the manager finds the link on the host (or, after a crash in the middle, in the
  * namespace already), moves it in, names it and brings it up. One that was kept down is brought
  * up by a second call. One that is up already gets what has changed. Detach takes the same. */
+/* Of a trial: the stand-in is a link without addresses on the device's real network. */
+struct lan_probe {
+	char *mac; /* NULL if it cannot have its own */
+};
 struct device_attach {
 	struct device_alloc *allocation;
 	const char *if_name; /* final name in the pod */
@@ -117,6 +121,7 @@ struct device_attach {
 	struct REC_ENUM_OF(enum attach_stage) stage;
 	struct rec_bool
 		is_trial; /* the device is not set up, and an empty namespace gets a stand-in for its link */
+	struct lan_probe *lan_probe;
 	struct rec_bool may_be_there;   /* it was attached to this sandbox before */
 	struct strlist cluster_subnets; /* which the pod keeps reaching by its own interface */
 	struct rec_bool guess_pods;     /* they lack the subnet of the pods */

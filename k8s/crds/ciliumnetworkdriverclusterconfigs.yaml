@@ -113,8 +113,8 @@ spec:
                     description: Selected nodes that are not Ready; absent if there never were any.
                     type: integer
               lastGood:
-                description: The last spec.spec whose rollout was complete. Nodes run it while a later rollout is
-                  stopped.
+                description: A spec.spec with the last version of each network, and of the other fields, whose rollout
+                  was complete. Nodes run that version while a later rollout of it is stopped.
                 type: object
                 properties:
                   generation:
@@ -124,11 +124,52 @@ spec:
                   specJSON:
                     description: That spec, as JSON.
                     type: string
+                  unchangedSince:
+                    description: The generations of the versions that are older, by the network's name, and by "-"
+                      for the other fields.
+                    type: object
+                    additionalProperties:
+                      type: integer
+                      format: int64
+              alsoStopped:
+                type: array
+                x-kubernetes-list-type: atomic
+                description: The further stopped rollouts, each as in stopped.
+                items:
+                  description: The node that has stopped a rollout. The operator remembers it here, also while that
+                    node is off.
+                  type: object
+                  properties:
+                    network:
+                      description: The network; absent for the other fields of a ClusterConfig.
+                      type: string
+                    node:
+                      description: Name of the node.
+                      type: string
+                    message:
+                      description: What the node has reported.
+                      type: string
+                    attempt:
+                      description: A hash of the change and of the annotation netclaim-retry.
+                      type: string
+                    variant:
+                      description: A hash of the entry that the node's labels select.
+                      type: string
+                    podsCutOff:
+                      description: The number of the node's running pods that the change has cut off, if that is
+                        the cause.
+                      type: integer
+                    undone:
+                      description: True once that node has returned to the last good spec, or does not report.
+                      type: boolean
               stopped:
-                description: The node that has stopped the rollout. The operator remembers it here, also while that
+                description: The node that has stopped a rollout. The operator remembers it here, also while that
                   node is off.
                 type: object
                 properties:
+                  network:
+                    description: The network; absent for the other fields of a ClusterConfig.
+                    type: string
                   node:
                     description: Name of the node.
                     type: string
@@ -136,10 +177,10 @@ spec:
                     description: What the node has reported.
                     type: string
                   attempt:
-                    description: A hash of the spec and of the annotation netclaim-retry.
+                    description: A hash of the change and of the annotation netclaim-retry.
                     type: string
                   variant:
-                    description: A hash of the part of the spec that the node's labels select.
+                    description: A hash of the entry that the node's labels select.
                     type: string
                   podsCutOff:
                     description: The number of the node's running pods that the change has cut off, if that is the
@@ -166,7 +207,8 @@ spec:
               networks:
                 type: array
                 x-kubernetes-list-type: atomic
-                description: One element for each name in spec.spec.networks. Updated at most every five seconds.
+                description: One element for each name in spec.spec.networks, and for each network that is left
+                  out and still has pods. Updated at most every five seconds.
                 items:
                   description: One network.
                   type: object
@@ -174,6 +216,9 @@ spec:
                     name:
                       description: Name of the network.
                       type: string
+                    pods:
+                      description: The claims that have the network on any node, which is one for most pods.
+                      type: integer
                     health:
                       description: The one result for the network, which helm test and kubectl netclaim show.
                       type: object
@@ -256,13 +301,13 @@ spec:
               conditions:
                 description: cilium.io/ConflictingClusterConfiguration has status True while an older configuration
                   applies to one of the nodes, and is absent otherwise. RolledOut has status True if all nodes have
-                  the configuration and none is still busy with it; else its reason is InProgress, Stopped, Conflict,
-                  InvalidNodeSelector, FieldsHidden or AddressesNotDivided, and its message names the node or the
-                  mistake. AddressesExhausted has status True while an address pool has no address left for a node
-                  that needs one, or no unused address at all; it is absent if there are no ranges to divide. Ready,
-                  Stalled and Reconciling are for Flux and Helm. Stalled is True while the rollout cannot go on
-                  without an administrator, and Reconciling while a change is on its way to nodes that are Ready;
-                  otherwise they are absent, and Ready is True.
+                  the configuration and none is still busy with it; else its reason is InProgress, Stopped, InUse,
+                  Conflict, InvalidNodeSelector, FieldsHidden or AddressesNotDivided, and its message names the
+                  node or the mistake. AddressesExhausted has status True while an address pool has no address left
+                  for a node that needs one, or no unused address at all; it is absent if there are no ranges to
+                  divide. Ready, Stalled and Reconciling are for Flux and Helm. Stalled is True while the rollout
+                  cannot go on without an administrator, and Reconciling while a change is on its way to nodes that
+                  are Ready; otherwise they are absent, and Ready is True.
                 type: array
                 x-kubernetes-list-type: map
                 x-kubernetes-list-map-keys:
@@ -367,6 +412,9 @@ spec:
                           router:
                             description: It is the last router of its subnet that has answered pods of the network.
                             type: boolean
+                          heardBy:
+                            description: The parent and VLAN by which it has last answered the node's own probe.
+                            type: string
                           mistake:
                             description: It is silent, although the address that it replaces still answers.
                             type: boolean
@@ -428,6 +476,9 @@ spec:
                           problem:
                             description: Why the node does not offer it; absent if it does.
                             type: string
+                          routerLost:
+                            description: A new pod would not reach the router that has answered earlier ones.
+                            type: boolean
                           offeredWith:
                             description: A hash of the settings with which the node last offered it. Beside a problem,
                               it means that a change of these settings took the network away.

@@ -73,6 +73,13 @@ spec:
                   or as FIRST-LAST, and with %NUMBER if it is in an addressSpace. The operator gives them to no
                   other node. Absent if the operator has not made this object, or if the node does not know all
                   of its claims yet. A freed address may stay in the list for 30 seconds.
+              podsOfNetworks:
+                description: The number of claims on the node for each network that has any. The operator removes
+                  no network that has some. Absent when addressesInUse is. A number other than 0 may be 30 seconds
+                  old.
+                type: object
+                additionalProperties:
+                  type: integer
               conditions:
                 description: Accepted is True if the configuration is valid on the node; if not, the node continues
                   with the last valid one. Applied is True if the node runs this configuration, all of it; if not,
@@ -188,6 +195,9 @@ spec:
                           router:
                             description: It is the last router of its subnet that has answered pods of the network.
                             type: boolean
+                          heardBy:
+                            description: The parent and VLAN by which it has last answered the node's own probe.
+                            type: string
                           mistake:
                             description: It is silent, although the address that it replaces still answers.
                             type: boolean
@@ -249,6 +259,9 @@ spec:
                           problem:
                             description: Why the node does not offer it; absent if it does.
                             type: string
+                          routerLost:
+                            description: A new pod would not reach the router that has answered earlier ones.
+                            type: boolean
                           offeredWith:
                             description: A hash of the settings with which the node last offered it. Beside a problem,
                               it means that a change of these settings took the network away.

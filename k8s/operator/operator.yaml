@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# operatord, which makes the CiliumNetworkDriverNodeConfigs of all nodes: its account, with permissions for exactly the
-# calls that it makes, and two replicas, one of which writes. It deletes each NodeConfig that no ClusterConfig selects, also
+# operatord, which makes the CiliumNetworkDriverNodeConfigs of all nodes and the DeviceClasses of networks: its account, with permissions for exactly the
+# calls that it makes, and two replicas, one of which writes. It deletes each NodeConfig that no ClusterConfig or Network selects, also
 # those that were made by hand. Do not run it beside an operator of Cilium whose network driver is enabled.
 apiVersion: v1
 kind: ServiceAccount
@@ -64,6 +64,75 @@ rules:
       - create
       - patch
       - delete
+  # it patches the finalizer
+  - apiGroups:
+      - netclaim.io
+    resources:
+      - networks
+    verbs:
+      - list
+      - watch
+      - patch
+  - apiGroups:
+      - netclaim.io
+    resources:
+      - networks/status
+    verbs:
+      - patch
+  # the policy below confines it to the classes of the driver
+  - apiGroups:
+      - resource.k8s.io
+    resources:
+      - deviceclasses
+    verbs:
+      - list
+      - watch
+      - create
+      - patch
+      - delete
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: netclaim-operator-classes
+  labels:
+    app.kubernetes.io/name: netclaim-operator
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [resource.k8s.io]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE, DELETE]
+        resources: [deviceclasses]
+  matchConditions:
+    - name: is-operator
+      expression: request.userInfo.username == "system:serviceaccount:kube-system:netclaim-operator"
+  variables:
+    - name: network
+      expression: object.metadata.?labels[?"netclaim-network"].orValue("")
+  validations:
+    - expression: >-
+        oldObject == null || oldObject.metadata.?labels[?"app.kubernetes.io/name"].orValue("") == "netclaim-operator"
+      message: netclaim's operator may change only its own DeviceClasses
+    - expression: |-
+        object == null || (oldObject != null && object.spec == oldObject.spec) || (
+          object.metadata.name == variables.network + ".networkdriver.cilium.io" &&
+          object.spec.?extendedResourceName.orValue("networkdriver.cilium.io/" + variables.network) == "networkdriver.cilium.io/" + variables.network &&
+          object.spec.config.all(entry, entry.opaque.driver == "networkdriver.cilium.io") && object.spec.selectors.size() == 1 &&
+          object.spec.selectors[0].cel.expression.matches(
+            r'^device\.driver == "networkdriver.cilium.io" && device\.attributes\["networkdriver.cilium.io"\]\.pool (== "[^"\\]*"|in \[("[^"\\]*",?)+\])$'))
+      message: netclaim's operator may make only the DeviceClasses of networks of the driver networkdriver.cilium.io
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: netclaim-operator-classes
+  labels:
+    app.kubernetes.io/name: netclaim-operator
+spec:
+  policyName: netclaim-operator-classes
+  validationActions: [Deny]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -300,6 +369,7 @@ spec:
           command:
             - operatord
           args:
+            - --driver=networkdriver.cilium.io
             - --lease-namespace=$(NAMESPACE)
             - --metrics-address=[::]:9109 # IPv4 and IPv6
           env:

@@ -23,5 +23,9 @@
 {{- end }}
 {{- $_ := set $pod "containers" $containers }}
 {{- include "netclaim.nodePod" (dict "pod" $pod "values" $values) }}
+{{- if or $values.image.tag (ne $values.image.repository "localhost/netclaim") }}
+{{- $image := merge (dict "version" .version "pullSecrets" $values.imagePullSecrets) (pick $values.image "repository" "tag" "architectures") }}
+{{- $_ := merge $object.metadata (dict "annotations" (dict "netclaim-image" (toJson $image))) }}
+{{- end }}
 {{- toYaml $object }}
 {{- end }}

@@ -21,6 +21,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- $_ := set $.Values $name $default }}
 {{- end }}
 {{- end }}
+{{- if not .Values.image.repository }}{{ include "netclaim.keepImage" . }}{{ end }}
 {{- $_ := merge .Values.image (dict "repository" "localhost/netclaim" "pullPolicy" "IfNotPresent") }}
 {{- range list .Values.ipamCni .Values.ipamDhcp .Values.operator .Values.names .Values.multusAnnotation }}
 {{- $_ := set . "enabled" (.enabled | default false) }}
@@ -31,11 +32,61 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- if kindIs "invalid" .Values.multusAnnotation.networkStatus }}
 {{- $_ := set .Values.multusAnnotation "networkStatus" true }}
 {{- end }}
+{{- if not .Values.live }}{{ include "netclaim.readCluster" . }}{{ end }}
+{{- end }}
+
+{{- /* Takes the image from the annotation that netclaim.daemonset has written, and prints nothing. A tag fits only its version of the chart. */}}
+{{- define "netclaim.keepImage" }}
+{{- $installed := lookup "apps/v1" "DaemonSet" (.Values.namespace.name | default .Release.Namespace) "netclaim" }}
+{{- with dig "metadata" "annotations" "netclaim-image" "{}" $installed | fromJson }}
+{{- $_ := set $.Values.image "repository" .repository }}
+{{- $_ := set $.Values "imagePullSecrets" ($.Values.imagePullSecrets | default .pullSecrets) }}
+{{- if and (not $.Values.image.tag) (eq .version (include "netclaim.version" $)) }}
+{{- $_ := set (set $.Values.image "tag" .tag) "architectures" .architectures }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Sets .Values.live from the cluster, and prints nothing. Its member networks has the entries that are served beside those of the values: of
+Networks, and of networks that the values leave out while pods still have them. Their daemons must stay.
+*/}}
+{{- define "netclaim.readCluster" }}
+{{- $live := dict "networks" list "config" dict "hasLeftOut" false }}
+{{- $_ := set $live "definition" (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io") }}
+{{- if $live.definition }}
+{{- $_ := set $live "config" (lookup "cilium.io/v2alpha1" "CiliumNetworkDriverClusterConfig" "" "netclaim") }}
+{{- end }}
+{{- $names := list }}
+{{- range .Values.networks }}{{ $names = append $names .name }}{{ end }}
+{{- $entries := concat (dig "spec" "spec" "networks" list $live.config) (dig "status" "lastGood" "specJSON" "{}" $live.config | fromJson | dig "networks" list) }}
+{{- if eq (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $live.config) .Release.Name }}
+{{- range $status := dig "status" "networks" list $live.config }}
+{{- range $entries }}
+{{- if and (eq .name $status.name) (not (has .name $names)) (dig "pods" 1 $status) }}
+{{- $_ := merge (set $live "networks" (append $live.networks .)) (dict "hasLeftOut" true) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "networks.netclaim.io" }}
+{{- range (lookup "netclaim.io/v1alpha1" "Network" "" "").items }}
+{{- if has "netclaim.io/pods" (.metadata.finalizers | default list) }}
+{{- $_ := set $live "networks" (concat $live.networks (list .spec) (.spec.nodeGroups | default list)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $_ := set .Values "live" $live }}
 {{- end }}
 
 {{- /* Prints "true" if the values make a ClusterConfig, which then needs the operator. */}}
 {{- define "netclaim.configuresNodes" }}
-{{- if or .Values.networks .Values.nodeConfig.pools }}true{{ end }}
+{{- if or .Values.networks .Values.nodeConfig.pools .Values.live.hasLeftOut (and .Values.operator.enabled .Values.nodeConfig) }}true{{ end }}
+{{- end }}
+
+{{- /* Prints "true" if the operator runs. */}}
+{{- define "netclaim.hasOperator" }}
+{{- if or .Values.operator.enabled .Values.live.networks (include "netclaim.configuresNodes" .) }}true{{ end }}
 {{- end }}
 
 {{- /* Removes the keys without a value from a tree, which server-side apply would refuse. Prints nothing. */}}
@@ -95,7 +146,7 @@ Two empty keys have a meaning instead: a manager without a value is off, and ima
 {{- end }}
 
 {{- /*
-Prints the selector of a network's DeviceClass, from the root context and the network's name. A network with a vfPool also
+Prints the selector of a network's class for Multus's annotation, from the root context and the network's name. A network with a vfPool also
 selects its own name, under which a node publishes the VFs until it has applied the vfPool.
 */}}
 {{- define "netclaim.selector" }}

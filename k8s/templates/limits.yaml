@@ -6,7 +6,7 @@ exists from Kubernetes 1.36, as extended resources of DRA do by default. The lim
 because they are added before or after this policy by chance, and the node checks that annotation itself.
 */}}
 {{- include "netclaim.defaults" . }}
-{{- if and .Values.networks (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy") }}
+{{- if and (or .Values.networks .Values.live.networks .Values.operator.enabled) (.Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/MutatingAdmissionPolicy") }}
 {{- $annotation := printf "%s/containers-with-limits" .Values.driverName }}
 {{- $asking := printf `(object.spec.?initContainers.orValue([]) + object.spec.?containers.orValue([])).filter(c, c.?resources.?limits.orValue({}).exists(name, name.startsWith("%s/") && !name.endsWith(".multus") && string(c.resources.limits[name]) != "0"))` .Values.driverName }}
 {{- $names := list }}

@@ -5,15 +5,16 @@ places, such as the namespace, replaces its text in all of them. The DaemonSet a
 */}}
 {{- include "netclaim.defaults" . }}
 {{- $namespace := .Values.namespace.name | default .Release.Namespace }}
-{{- $needs := dict "operator" (or .Values.operator.enabled (not (empty (include "netclaim.configuresNodes" .)))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
+{{- $needs := dict "operator" (not (empty (include "netclaim.hasOperator" .))) "cni" .Values.ipamCni.enabled "dhcp" .Values.ipamDhcp.enabled }}
 {{- $values := deepCopy .Values }}
-{{- range .Values.networks }}
+{{- $served := concat (.Values.networks | default list) .Values.live.networks }}
+{{- range $served }}
 {{- $_ := set $needs "cni" (or $needs.cni (not (empty .ipam))) }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (not (empty .dhcp))) }}
 {{- $_ := set $needs "multusPods" (or $needs.multusPods (not (empty .definitions))) }}
 {{- $_ := set $values.managers (ternary "sriov" "macvlan" (has .type (list "sriov" "nic" "infiniband"))) true }}
 {{- end }}
-{{- range concat (.Values.networks | default list) (.Values.nodeConfig.pools | default list) }}
+{{- range concat $served (.Values.nodeConfig.pools | default list) }}
 {{- $interface := (.parameters | default dict).interface | default dict }}
 {{- $_ := set $needs "dhcp" (or $needs.dhcp (not (empty $interface.dhcp)) (eq (toString $interface.addressing) "DHCP")) }}
 {{- end }}

@@ -1,11 +1,11 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */}}
-{{- /* One configuration for all nodes, and what pods name. statctl/check/expansion.c makes the same classes. */}}
+{{- /* One configuration for all nodes, and the templates that pods name. The operator makes the DeviceClasses. */}}
 {{- include "netclaim.defaults" . }}
 {{- include "netclaim.checkSelectors" .Values.networks }}
 {{- include "netclaim.dropEmptyKeys" (list .Values.networks .Values.nodeConfig) }}
 {{- $driver := .Values.driverName }}
 {{- if include "netclaim.configuresNodes" . }}
-{{- $definition := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io" }}
+{{- $definition := .Values.live.definition }}
 {{- /* Cilium's definition has no label, and serves the long form. */}}
 {{- $installed := dig "metadata" "labels" "app.kubernetes.io/version" "0.0.0" $definition }}
 {{- if and $definition (or .Values.networks (hasKey (.Values.nodeConfig | default dict) "nodesViaEth0")) (semverCompare (print "<" .Chart.AppVersion) $installed) }}
@@ -32,7 +32,7 @@ spec:
   spec:
     {{- merge (dict "driverName" $driver) (.Values.networks | empty | ternary (dict) (dict "networks" .Values.networks)) (.Values.sharedNetworks | empty | ternary (dict) (dict "sharedNetworks" true)) (deepCopy .Values.nodeConfig) | toYaml | nindent 4 }}
 {{- else if .Values.nodeConfig }}
-{{- fail "nodeConfig offers no devices: set the value networks, or write pools into nodeConfig" }}
+{{- fail "nodeConfig offers no devices: set the value networks, write pools into nodeConfig, or for Network objects set operator.enabled" }}
 {{- end }}
 {{- $names := list }}
 {{- range .Values.networks }}
@@ -40,23 +40,6 @@ spec:
 {{- $names = append $names .name }}
 {{- end }}
 {{- range $name := uniq $names }}
----
-apiVersion: resource.k8s.io/v1
-kind: DeviceClass
-metadata:
-  name: {{ $name }}.{{ $driver }}
-  labels:
-    {{- include "netclaim.classLabels" (list $ (toString $name)) | nindent 4 }}
-spec:
-  extendedResourceName: {{ $driver }}/{{ $name }}
-  selectors:
-    - cel:
-        expression: {{ include "netclaim.selector" (list $ (toString $name)) }}
-  config:
-    - opaque:
-        driver: {{ $driver }}
-        parameters:
-          pool: {{ quote $name }}
 {{- range $.Values.templateNamespaces }}
 ---
 apiVersion: resource.k8s.io/v1

@@ -16,10 +16,10 @@ function repeats_cause(message,    i) {
 function count(n) { return length(n) > 12 ? "many" : n }
 BEGIN { add_cells("CONFIG\tNETWORK\tNODES\tFAMILY\tADDRESSES\tUSED\tFREE\tHELD\tRESERVED\tWAITING\tHEALTH") }
 $1 == "hidden" && $4 > time_of[$2] { event_of[$2] = $3; time_of[$2] = $4 }
-$1 == "config" { config = $2; uid = $3; n_configs++ }
-$1 == "outdated" && (uid in event_of) { notes = notes "\nClusterConfig " config " has no current status. The operator has reported: " event_of[uid]; next }
-$1 == "outdated" { notes = notes "\nClusterConfig " config " has no current status: check that netclaim-operator runs, and that k8s/crds is applied" }
-$1 == "rollout" { notes = notes "\nClusterConfig " config " is not rolled out: " $2 ($3 == "" ? "" : ": " $3) }
+$1 == "config" { kind = $4 == "Network" ? $4 : "ClusterConfig"; config = kind == "Network" ? "-" : $2; object = kind " " $2; uid = $3; n_configs += kind != "Network" }
+$1 == "outdated" && (uid in event_of) { notes = notes "\n" object " has no current status. The operator has reported: " event_of[uid]; next }
+$1 == "outdated" { notes = notes "\n" object " has no current status: check that netclaim-operator runs, and that k8s/crds is applied" }
+$1 == "rollout" { notes = notes "\n" object " is not rolled out: " $2 ($3 == "" ? "" : ": " $3) }
 $1 == "network" { network = $2; nodes = $3; waiting = $4; health = $5; n_causes = 0 }
 $1 == "addresses" { add_cells(config "\t" network "\t" nodes "\t" $2 "\t" count($3) "\t" $4 "\t" count($5) "\t" $6 "\t" $7 "\t" waiting "\t" health) }
 $1 == "lacks" || $1 == "problem" { causes[++n_causes] = $NF }
@@ -35,5 +35,5 @@ END {
 	if (notes != "")
 		print notes
 	else if (rows == 1)
-		print "No ClusterConfig has networks. \"kubectl netclaim pools\" shows the pools of each node." | "cat >&2"
+		print "There is no Network, and no ClusterConfig has networks. \"kubectl netclaim pools\" shows the pools of each node." | "cat >&2"
 }

@@ -10,8 +10,13 @@ warn_without_operator() {
 	[ -z "$states" ] || echo "warning: netclaim-operator does not run, so nodes get no addresses and this status may be out of date" >&2
 }
 
+# of_both_kinds COMMAND... The CRD of Network is optional, and so is the permission to read it.
+of_both_kinds() {
+	{ both=$("$@" $CLUSTER_CONFIGS,networks.netclaim.io 2>/dev/null) && printf '%s\n' "$both"; } || "$@" $CLUSTER_CONFIGS
+}
+
 list_configs() {
-	records '@networks/configs.tmpl' $CLUSTER_CONFIGS
+	of_both_kinds records '@networks/configs.tmpl'
 }
 
 # For a user who may not read the ClusterConfigs.
@@ -23,13 +28,14 @@ show_names() {
 
 show_networks() {
 	warn_without_operator
-	if [ "$output" = json ]; then set -- kube get $CLUSTER_CONFIGS -o 'jsonpath-as-json={.items[*].status.networks[*]}'; else set -- list_configs; fi
+	set -- list_configs
+	[ "$output" != json ] || set -- of_both_kinds kube get -o 'jsonpath-as-json={.items[*].status.networks[*]}{.items[?(@.status.name)].status}'
 	found=$(if_permitted "$@") || case $? in
 	"$FORBIDDEN") show_names && return ;;
 	*) return 1 ;;
 	esac
 	if [ "$output" = json ]; then
-		printf '%s\n' "$found"
+		printf '%s\n' "$found" | awk '@networks/join_arrays.awk'
 		return
 	fi
 	# The operator writes no status while the server hides fields, so only its Event can say that.

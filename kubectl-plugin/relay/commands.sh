@@ -26,7 +26,7 @@ run_in_cluster() {
 	[ -z "$given_secret" ] || pull_secrets="[{name: \"$given_secret\"}]"
 	case $command in
 	plan)
-		[ $# -eq 1 ] || refuse "plan needs one file: the values of the chart, a ClusterConfig or a NodeConfig"
+		[ $# -eq 1 ] || refuse "plan needs one file: the values of the chart, Networks, a ClusterConfig or a NodeConfig"
 		frame_files "$1" >"$work/files"
 		for_statctl=$for_statctl$(quoted --from-stdin)
 		[ -z "$given_image" ] || start_main_pod

@@ -17,6 +17,7 @@ serve_list() {
 	"$command":/version | "$command":/api/v1/nodes\?* | "$command":/api/v1/events\?* | \
 		"plan:/api/v1/configmaps?fieldSelector=metadata.name=cilium-config" | \
 		"$command":/apis/resource.k8s.io/v1/resourceclaims\?* | \
+		"$command":/apis/netclaim.io/v1alpha1/networks\?* | \
 		"$command":/apis/cilium.io/v2alpha1/ciliumnetworkdriverclusterconfigs\?* | \
 		"$command":/apis/cilium.io/v2alpha1/ciliumnetworkdrivernodeconfigs\?*)
 		kube get --raw "$1"

@@ -10,7 +10,7 @@
  * scope of scope.h. The result is that of a whole division.
  *
  * The addresses of Nodes, Services and Multus's pods are in no part. They are not in the ledger either: each decision reads them anew.
- * The same holds for the ranges that any ClusterConfig reserves for StatefulSets.
+ * The same holds for the ranges that any network or address pool reserves for StatefulSets.
  */
 #include "operatord/division/division.h"
 
@@ -149,9 +149,8 @@ static void retire_if_stopping(struct row *row)
 		!row->status.reports_wants)
 		return;
 	ip_set_add(&part, &row->draft.part);
-	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
-		row->owner->spec.n_supplies)
-		if (supply->per_node && variant_has_supply(row->variant, supply))
+	FOR_EACH_SUPPLY (supply, &row->variant->supplies)
+		if (supply->per_node)
 			ip_set_remove(&part, &supply->ranges);
 	retire(row, &part);
 }
@@ -161,17 +160,17 @@ static void retire_if_stopping(struct row *row)
 static void retire_in_new_space(struct row *row)
 {
 	cleanup_ip_set struct ip_set held = {};
-	json_auto_t *pools = NULL;
+	json_auto_t *spec = NULL;
 
-	if (!row->owner || !row->address_pools ||
-		!(row->has_spaces || row->owner->spec.has_spaces) || row->has_spec)
+	if (!row->owner || !row->exists || !(row->has_spaces || row->variant->has_spaces) ||
+		row->has_spec)
 		return;
-	pools = json_loads(row->address_pools, JSON_ALLOW_NUL, NULL);
+	spec = json_loads(row->text, JSON_ALLOW_NUL, NULL);
 	ip_set_add(&held, &row->draft.part);
 	ip_set_add(&held, &row->draft.retired);
-	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
-		row->owner->spec.n_supplies) {
-		const json_t *pool = json_find_by(pools, "name", supply->pool);
+	FOR_EACH_SUPPLY (supply, &row->variant->supplies) {
+		const json_t *pool = json_find_by(
+			json_object_get(spec, "addressPools"), "name", supply->pool);
 		cleanup_ip_set struct ip_set ranges = {}, old = {}, moved = {}, unknown = {};
 
 		if (!pool || address_space_of_pool(pool) == supply->space)
@@ -196,17 +195,13 @@ static void collect_reserved(struct world *w)
 		ip_set_append_all(&hosts, &row->node_addresses);
 	ip_set_sort(&hosts);
 	ip_set_fini(&w->reserved);
-	for (const struct config *c = w->configs; c; c = c->hh.next) {
-		ip_set_add(&w->reserved, &c->spec.reserved);
-		ARRAY_FOR_EACH (
-			const struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			cleanup_ip_set struct ip_set ranges =
-				ip_set_in_space(&supply->configured, 0);
-			cleanup_ip_set struct ip_set found = ip_set_common(&ranges, &hosts);
+	ip_set_add(&w->reserved, &w->of_stateful_sets);
+	FOR_EACH_SUPPLY (supply, &w->supplies) {
+		cleanup_ip_set struct ip_set ranges = ip_set_in_space(&supply->configured, 0);
+		cleanup_ip_set struct ip_set found = ip_set_common(&ranges, &hosts);
 
-			if (found.n > 0)
-				ip_set_add_in_space(&w->reserved, &found, supply->space);
-		}
+		if (found.n > 0)
+			ip_set_add_in_space(&w->reserved, &found, supply->space);
 	}
 }
 
@@ -290,16 +285,15 @@ static void count_addresses(const struct division *d)
 	FOR_EACH_NODE (row, d->w)
 		append_in_scope(d, &retired, &row->draft.retired);
 	ip_set_sort(&retired);
-	for (struct config *c = d->w->configs; c; c = c->hh.next)
-		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			cleanup_ip_set struct ip_set unclaimed = {};
+	FOR_EACH_SUPPLY (supply, &d->w->supplies) {
+		cleanup_ip_set struct ip_set unclaimed = {};
 
-			if (!supply->is_due)
-				continue;
-			unclaimed = ip_set_without(&supply->ranges, &d->taken);
-			supply->n_free = ip_set_count(&unclaimed);
-			supply->n_retired = ip_set_count_common(&supply->ranges, &retired);
-		}
+		if (!supply->is_due)
+			continue;
+		unclaimed = ip_set_without(&supply->ranges, &d->taken);
+		supply->n_free = ip_set_count(&unclaimed);
+		supply->n_retired = ip_set_count_common(&supply->ranges, &retired);
+	}
 }
 
 /* A machine may go on without its Node, and so may its pods. One that netclaim never ran on has none with addresses. */
@@ -376,10 +370,12 @@ static void forget_last_division(struct world *w)
 
 	ip_set_fini(&last->ranges);
 	*last = (struct divided){.is_current = true, .next_s = INT64_MAX};
-	for (struct config *c = w->configs; c; c = c->hh.next) {
+	FOR_EACH_CONFIG (c, &w->owners)
 		c->rows = NULL;
-		ip_set_add(&last->ranges, &c->spec.ranges);
-	}
+	FOR_EACH_SUPPLY (supply, &w->supplies)
+		ip_set_append_all(&last->ranges, &supply->configured);
+	ip_set_sort(&last->ranges);
+	ip_set_remove(&last->ranges, &w->of_stateful_sets);
 	FOR_EACH_NODE (row, w)
 		if (row->owner)
 			LL_PREPEND2(row->owner->rows, row, next_of_owner);
@@ -388,11 +384,10 @@ static void forget_last_division(struct world *w)
 /* A draft that the ledger does not have yet is made anew, and so is all that may depend on it. */
 static void reset_drafts(struct division *d)
 {
-	for (struct config *c = d->w->configs; c; c = c->hh.next)
-		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			supply->is_due = d->is_whole || supply->is_contended;
-			supply->n_short = 0;
-		}
+	FOR_EACH_SUPPLY (supply, &d->w->supplies) {
+		supply->is_due = d->is_whole || supply->is_contended;
+		supply->n_short = 0;
+	}
 	FOR_EACH_NODE (row, d->w) {
 		if (row->has_draft && !d->is_whole)
 			scope_add_draft(&d->scope, row);

@@ -12,7 +12,7 @@
  *	  └── the node is declared off, and its NodeConfig is deleted ─────────────────┤
  *	  └── the node is deleted, and its time has passed ────────────────────────────┘
  *
- * All pools of all ClusterConfigs are in one address space, unless they name another. So a part survives
+ * All address pools and networks are in one address space, unless they name another. So a part survives
  * the change of a pool's name and a node's move to another ClusterConfig.
  */
 

@@ -55,8 +55,8 @@ static void add_outside_part(struct facts *f, const struct world *w, const struc
 
 static void add_supplies(struct facts *standing, struct facts *f, const struct row *row)
 {
-	for (size_t i = 0; row->owner && i < row->owner->spec.n_supplies; i++) {
-		const struct supply *supply = &row->owner->spec.supplies[i];
+	for (size_t i = 0; row->owner && i < row->variant->supplies.n; i++) {
+		const struct supply *supply = row->variant->supplies.v[i];
 
 		if (!draws_from(row, supply)) {
 			ADD_NUMBERS(standing, i);

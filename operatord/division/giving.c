@@ -255,8 +255,7 @@ static uint64_t count_kept(const struct row *row, const struct supply *supply)
 
 	if (!row->owner || row->is_down || !row->status.is_in_use_current)
 		return UINT64_MAX;
-	ARRAY_FOR_EACH (const struct supply, own, row->owner->spec.supplies,
-		row->owner->spec.n_supplies) {
+	FOR_EACH_SUPPLY (own, &row->variant->supplies) {
 		if ((!own->per_node && row->status.wants.n == 0) || !draws_from(row, own) ||
 			ip_set_count_common(&own->ranges, &supply->ranges) == 0)
 			continue;
@@ -367,8 +366,7 @@ static bool ask_for_spare(const struct giving *g)
 
 /* --- all supplies ------------------------------------------------------------------------- */
 
-static struct giving giving_begin(
-	struct division *d, const struct config *c, struct supply *supply)
+static struct giving giving_begin(struct division *d, struct supply *supply)
 {
 	const struct ip_set unclaimed = ip_set_without(&supply->ranges, &d->taken);
 	struct giving g = {.d = d,
@@ -377,7 +375,7 @@ static struct giving giving_begin(
 		.free = free_spans_of(unclaimed)};
 	struct row **tail = &g.rows;
 
-	for (struct row *row = c->rows; row; row = row->next_of_owner) {
+	FOR_EACH_NODE_OF (row, d->w, supply->piece->unit) {
 		if (!draws_from(row, supply))
 			continue;
 		*tail = row;
@@ -396,17 +394,17 @@ static void giving_end(struct giving *g)
 	ip_set_fini(&g->given);
 }
 
-static void serve_waiting_pods(
-	struct division *d, const struct config *c, struct supply *supply)
+static void serve_waiting_pods(struct division *d, struct supply *supply)
 {
-	struct row *row = c->rows;
+	const struct unit *u = supply->piece->unit;
+	struct row *row = node_of_unit(d->w, u, NULL);
 	struct giving g;
 
 	while (row && count_lacking(row, supply) == 0)
-		row = row->next_of_owner;
+		row = node_of_unit(d->w, u, row);
 	if (!row)
 		return;
-	g = giving_begin(d, c, supply);
+	g = giving_begin(d, supply);
 	for (row = g.rows; row; row = row->next_of_supply)
 		give_to_waiting(&g, row);
 	if (g.n_waiting > 0)
@@ -440,9 +438,9 @@ static void retire_unused_fixed(const struct giving *g)
 }
 
 /* A node on which no pod waits is short only if its next pod would get no address. */
-static void serve_supply(struct division *d, const struct config *c, struct supply *supply)
+static void serve_supply(struct division *d, struct supply *supply)
 {
-	struct giving g = giving_begin(d, c, supply);
+	struct giving g = giving_begin(d, supply);
 
 	if (waits_for_pod(&g))
 		retire_unused_fixed(&g);
@@ -467,12 +465,10 @@ static void serve_supply(struct division *d, const struct config *c, struct supp
 
 void give_addresses(struct division *d)
 {
-	for (struct config *c = d->w->configs; c; c = c->hh.next)
-		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			if (c->spec.supplies[i].is_due)
-				serve_waiting_pods(d, c, &c->spec.supplies[i]);
-	for (struct config *c = d->w->configs; c; c = c->hh.next)
-		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			if (c->spec.supplies[i].is_due)
-				serve_supply(d, c, &c->spec.supplies[i]);
+	FOR_EACH_SUPPLY (supply, &d->w->supplies)
+		if (supply->is_due)
+			serve_waiting_pods(d, supply);
+	FOR_EACH_SUPPLY (supply, &d->w->supplies)
+		if (supply->is_due)
+			serve_supply(d, supply);
 }

@@ -20,8 +20,8 @@ void scope_add_draft(struct ip_set *scope, const struct row *row)
 
 void scope_mark_needs(const struct row *row)
 {
-	for (size_t i = 0; row->owner && i < row->owner->spec.n_supplies; i++) {
-		struct supply *supply = &row->owner->spec.supplies[i];
+	for (size_t i = 0; row->owner && i < row->variant->supplies.n; i++) {
+		struct supply *supply = row->variant->supplies.v[i];
 
 		if (!supply->is_due && draws_from(row, supply))
 			supply->is_due =
@@ -31,12 +31,12 @@ void scope_mark_needs(const struct row *row)
 
 /* Appends the ranges that the scope lacks to *more. Returns whether another supply has become due. */
 static bool mark_supplies(
-	struct node_spec *spec, const struct ip_set *scope, struct ip_set *more)
+	const struct supplies *all, const struct ip_set *scope, struct ip_set *more)
 {
 	bool has_marked = false;
 
-	ARRAY_FOR_EACH (struct supply, supply, spec->supplies, spec->n_supplies) {
-		const struct supply *other = other_family(spec, supply);
+	FOR_EACH_SUPPLY (supply, all) {
+		const struct supply *other = other_family(supply);
 		cleanup_ip_set struct ip_set lacking = {};
 
 		if (!supply->is_due && !(other && other->is_due) &&
@@ -56,9 +56,7 @@ void scope_close(struct ip_set *scope, const struct world *w)
 	for (bool has_grown = true; has_grown;) {
 		cleanup_ip_set struct ip_set more = {};
 
-		has_grown = false;
-		for (struct config *c = w->configs; c; c = c->hh.next)
-			has_grown |= mark_supplies(&c->spec, scope, &more);
+		has_grown = mark_supplies(&w->supplies, scope, &more);
 		has_grown |= more.n > 0;
 		ip_set_add(scope, &more);
 	}

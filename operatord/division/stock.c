@@ -3,6 +3,7 @@
 
 #include "common/kube/objects/address_parts.h"
 #include "common/record/json_member.h"
+#include "operatord/world/units.h"
 
 /* For addressesPerNode and for pods that wait. statd accepts 64 ranges, for both families. */
 #define MAX_SPANS_IF_NEEDED 24
@@ -32,23 +33,22 @@ bool has_room(const struct row *row, const struct supply *supply)
 }
 
 /* The supply of IPv4 comes first. */
-const struct supply *other_family(const struct node_spec *spec, const struct supply *supply)
+const struct supply *other_family(const struct supply *supply)
 {
-	const size_t at = (size_t)(supply - spec->supplies),
+	const struct piece *p = supply->piece;
+	const size_t at = (size_t)(supply - p->supplies),
 		     other = supply->is_v6 ? at - 1 : at + 1;
 
-	return other < spec->n_supplies && spec->supplies[other].pool == supply->pool
-		       ? &spec->supplies[other]
+	return other < p->n_supplies && p->supplies[other].pool == supply->pool
+		       ? &p->supplies[other]
 		       : NULL;
 }
 
 /* Whether a pod of the node waits for a pool that the node's new spec does not have. */
 static bool waits_for_unknown_pool(const struct row *row)
 {
-	const json_t *pools = json_object_get(row->variant->tree, "addressPools");
-
 	JSON_FOR_EACH_MEMBER (name, count, row->status.waiting)
-		if (!json_find_by(pools, "name", name))
+		if (!variant_has_address_pool(row->variant, name))
 			return true;
 	return false;
 }
@@ -77,7 +77,7 @@ uint64_t pods_waiting(const struct row *row, const struct supply *supply)
 	if (row->status.waiting && !reported &&
 		(row->has_spec || supply->is_fixed || !waits_for_unknown_pool(row)))
 		return 0;
-	other = other_family(&row->owner->spec, supply);
+	other = other_family(supply);
 	if (!is_wanted(row, supply) && !(other && is_wanted(row, other)))
 		return 0;
 	n = reported && !supply->is_fixed
@@ -89,7 +89,7 @@ uint64_t pods_waiting(const struct row *row, const struct supply *supply)
 /* A waiting pod may be of another network that uses the same addresses. */
 bool lacks_network(const struct row *row, const struct supply *supply)
 {
-	return supply->entry && row->status.lacks_networks &&
+	return supply->piece->network && row->status.lacks_networks &&
 	       json_is_string(json_object_get(row->status.networks, supply->pool)) &&
 	       !json_object_get(row->status.waiting, supply->pool);
 }

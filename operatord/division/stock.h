@@ -17,14 +17,14 @@ struct stock stock_of(const struct row *row, const struct supply *supply);
 /* Whether the node's part of the supply can stay as it is while no pod waits. */
 bool has_room(const struct row *row, const struct supply *supply);
 /* The supply of the other family in the same pool, or NULL. */
-const struct supply *other_family(const struct node_spec *spec, const struct supply *supply);
-/* How many pods of the node wait for an address of this supply of its owner. */
+const struct supply *other_family(const struct supply *supply);
+/* How many pods of the node wait for an address of this supply. */
 uint64_t pods_waiting(const struct row *row, const struct supply *supply);
 /* Whether the node reports that it cannot offer the supply's network. */
 bool lacks_network(const struct row *row, const struct supply *supply);
 /* Whether the node may be removed soon, and so keeps no unused address. It gets addresses while a pod waits, as that of a DaemonSet may. */
 bool is_emptying(const struct row *row);
-/* Whether the node gets addresses of this supply of its owner. */
+/* Whether the node gets addresses of this supply. */
 bool draws_from(const struct row *row, const struct supply *supply);
 /* The most spans that the node's part of the supply can have. */
 size_t max_spans(const struct row *row, const struct supply *supply);

@@ -148,10 +148,8 @@ static char *shortages_of(const struct row *row)
 	if (!row->owner || !row->status.waiting)
 		return NULL;
 	texts = json_object();
-	ARRAY_FOR_EACH (const struct supply, supply, row->owner->spec.supplies,
-		row->owner->spec.n_supplies)
-		if (supply->shortage && variant_has_supply(row->variant, supply) &&
-			json_object_get(row->status.waiting, supply->pool))
+	FOR_EACH_SUPPLY (supply, &row->variant->supplies)
+		if (supply->shortage && json_object_get(row->status.waiting, supply->pool))
 			(void)json_object_set_new(
 				texts, supply->pool, json_string(supply->shortage));
 	return json_object_size(texts) > 0 ? json_canonical(texts) : NULL;
@@ -159,12 +157,10 @@ static char *shortages_of(const struct row *row)
 
 void usage_explain_shortages(struct world *w)
 {
-	for (struct config *c = w->configs; c; c = c->hh.next)
-		ARRAY_FOR_EACH (struct supply, supply, c->spec.supplies, c->spec.n_supplies) {
-			free(supply->shortage);
-			supply->shortage =
-				supply->n_short > 0 ? describe_shortage(w, supply) : NULL;
-		}
+	FOR_EACH_SUPPLY (supply, &w->supplies) {
+		free(supply->shortage);
+		supply->shortage = supply->n_short > 0 ? describe_shortage(w, supply) : NULL;
+	}
 	for (struct row *row = w->rows; row; row = row->hh.next) {
 		free(row->wanted_shortages);
 		row->wanted_shortages = shortages_of(row);

@@ -4,8 +4,8 @@
 #include "common/kube/objects/network_health.h"
 #include "common/record/json_member.h"
 #include "operatord/division/usage.h"
-#include "operatord/status/rollout.h"
-#include "operatord/world/fallback.h"
+#include "operatord/status/progress.h"
+#include "operatord/world/units.h"
 
 #define MAX_NAMED_NODES 5
 #define CURE_OF_NODE_OFF                                                                       \
@@ -17,7 +17,7 @@
 struct census {
 	size_t n_selected, n_offering;
 	size_t n_off; /* of n_selected: those that are out of service */
-	json_int_t n_waiting;
+	json_int_t n_pods, n_waiting;
 	const struct row *lacking[MAX_NAMED_NODES]; /* the first by name */
 	const struct row *ambiguous; /* the first node by name that two entries select */
 	struct ip_set ranges;
@@ -28,17 +28,18 @@ struct census {
 /* --- nodes -------------------------------------------------------------------------------- */
 
 /* NULL if the node offers the network. */
-static const char *why_not_offered(const struct row *row, const char *network)
+static const char *why_not_offered(const struct row *row, const struct unit *u)
 {
-	const json_t *state = json_object_get(row->status.networks, network);
+	const json_t *state = json_object_get(row->status.networks, u->network);
+	const size_t at = unit_slot_of(u, row);
 
-	if (!row->owner)
+	if (at == SIZE_MAX)
 		return "is out of service";
 	if (row_absence(row))
 		return row_absence(row);
 	if (state)
 		return json_string_value(state);
-	if (row->owner->origin || (!row->has_spec && !row_is_current(row)))
+	if (row->cells[at].level != LEVEL_WANTED || !row->cells[at].has_target)
 		return "waits for the rollout";
 	return report_is_success(row->report) && row->report != REPORT_LACKS_NETWORK ? NULL
 	       : row->message ? row->message
@@ -59,7 +60,7 @@ static void add_lacking(struct census *n, const struct row *row)
 
 /* A node that reports only subnets counts as one pod. */
 static json_int_t count_waiting(
-	const struct row *row, const struct network_entry *entry, const struct ip_set *ranges)
+	const struct row *row, const struct piece *entry, const struct ip_set *ranges)
 {
 	if (row->status.waiting)
 		return json_integer_value(
@@ -83,9 +84,9 @@ static bool has_lack(
 }
 
 /* The last report of an absent node says nothing about the present. */
-static void add_facts(struct network_facts *facts, const struct row *row, const char *network)
+static void add_facts(struct network_facts *facts, const struct row *row, const struct unit *u)
 {
-	const char *problem = why_not_offered(row, network);
+	const char *problem = why_not_offered(row, u), *network = u->network;
 
 	if (row_absence(row))
 		return;
@@ -100,21 +101,26 @@ static void add_facts(struct network_facts *facts, const struct row *row, const 
 	facts->nri_problem = problem ? problem : row->status.lacks;
 }
 
-static void count_node(struct census *n, const struct row *row, size_t entry_index)
+/* A node that is set back may have a network that the wanted revision takes from it. */
+static void count_node(struct census *n, const struct row *row, const struct unit *u)
 {
-	struct node_spec *spec = &(row->owner->origin ? row->owner->origin : row->owner)->spec;
-	const struct network_entry *entry = &spec->entries[entry_index];
-	const struct variant *variant =
-		row->owner->origin ? node_spec_variant(spec, &row->labels) : row->variant;
+	const size_t at = unit_slot_of(u, row);
+	const struct piece *entry = row->wanted->choices[at].piece
+					    ? row->wanted->choices[at].piece
+					    : row->variant->choices[at].piece;
+	size_t n_entries = 0;
 
-	if (!variant->has_entry[entry_index]) {
-		if (network_entry_selects(entry, &row->labels))
-			n->ambiguous = row_first_by_name(n->ambiguous, row);
+	n->n_pods += json_integer_value(json_object_get(row->status.pods, u->network));
+	if (!entry)
 		return;
-	}
+	if (u->wanted.pieces.n > 1)
+		FOR_EACH_POINTER (struct piece, piece, &u->wanted.pieces)
+			n_entries += piece_selects(piece, &row->labels);
+	if (n_entries > 1)
+		n->ambiguous = row_first_by_name(n->ambiguous, row);
 	n->n_selected++;
-	add_facts(&n->facts, row, entry->name);
-	if (why_not_offered(row, entry->name))
+	add_facts(&n->facts, row, u);
+	if (why_not_offered(row, u))
 		add_lacking(n, row);
 	else
 		n->n_offering++;
@@ -124,19 +130,15 @@ static void count_node(struct census *n, const struct row *row, size_t entry_ind
 
 /* A node that is declared off has no configuration any more, but its labels still select it. */
 static void count_nodes_that_are_off(
-	struct census *n, const struct world *w, const struct config *c, size_t first)
+	struct census *n, const struct world *w, const struct unit *u)
 {
+	const struct config *c = u->config;
+
 	for (const struct row *row = w->rows; row && !c->invalid && !c->contested;
 		row = row->hh.next) {
-		bool is_selected = false;
-
 		if (!row->is_off || !row->is_node || row->owner ||
-			!selector_matches(&c->selector, &row->labels))
-			continue;
-		for (size_t i = first; i < c->spec.n_entries; i++)
-			is_selected |= c->spec.entries[i].first == first &&
-				       network_entry_selects(&c->spec.entries[i], &row->labels);
-		if (!is_selected)
+			!selector_matches(&c->selector, &row->labels) ||
+			!revision_select(&u->wanted, &row->labels))
 			continue;
 		n->n_selected++;
 		n->n_off++;
@@ -158,55 +160,55 @@ static void explain_lack_of_nodes(struct census *n)
 			"all of its %zu nodes are out of service; " CURE_OF_NODE_OFF, n->n_off);
 }
 
-static json_t *encode_nodes(const struct census *n, const char *network)
+static json_t *encode_nodes(const struct census *n, const struct unit *u)
 {
 	json_t *lacking = n->lacking[0] ? json_array() : NULL;
 
 	for (size_t i = 0; i < MAX_NAMED_NODES && n->lacking[i]; i++)
 		(void)json_array_append_new(
 			lacking, json_pack("{ss ss}", "node", n->lacking[i]->name, "reason",
-					 why_not_offered(n->lacking[i], network)));
+					 why_not_offered(n->lacking[i], u)));
 	return json_pack("{sI sI so*}", "selected", (json_int_t)n->n_selected, "offering",
 		(json_int_t)n->n_offering, "notOffering", lacking);
 }
 
 /* --- addresses ---------------------------------------------------------------------------- */
 
-static bool shares_name(const struct node_spec *spec, const struct network_entry *entry)
-{
-	ARRAY_FOR_EACH (const struct network_entry, other, spec->entries, spec->n_entries)
-		if (other != entry && other->first == entry->first)
-			return true;
-	return false;
-}
-
 /* The counts are of all entries of one name, so a shortage says which of them is full. */
-static char *describe_supply(const struct node_spec *spec, const struct supply *supply)
+static char *describe_supply(const struct supply *supply)
 {
 	char span[IP_SPAN_TEXT_SIZE];
 	struct ip_span all = {supply->configured.v[0].first,
 		supply->configured.v[supply->configured.n - 1].last};
 
-	if (!supply->entry || !shares_name(spec, supply->entry))
+	if (supply->piece->unit->wanted.pieces.n < 2)
 		return xstrdup(supply->shortage);
 	all.first.space = all.last.space = 0;
 	return xasprintf("the entry of node %s, with %s, is full: %s", supply->short_node,
 		ip_span_format(&all, span), supply->shortage);
 }
 
+/* The address pool may be that of another network, or of a base. */
 static void add_ranges(
-	struct census *n, const struct node_spec *spec, const struct network_entry *entry)
+	struct census *n, const struct world *w, const struct unit *u, const struct revision *r)
 {
-	ARRAY_FOR_EACH (const struct supply, supply, spec->supplies, spec->n_supplies) {
-		cleanup_free char *shortage = NULL;
+	FOR_EACH_POINTER (struct piece, entry, &r->pieces)
+		FOR_EACH_SUPPLY (
+			supply, str_equal(entry->address_pool, u->network) && u->supplies.n > 0
+					? &u->supplies
+					: &w->supplies) {
+			const struct config *other = supply->piece->unit->config;
+			cleanup_free char *shortage = NULL;
 
-		if (!str_equal(supply->pool, entry->address_pool))
-			continue;
-		ip_set_add(&n->ranges, &supply->ranges);
-		shortage = supply->shortage ? describe_supply(spec, supply) : NULL;
-		if (shortage)
-			strlist_add_once(&n->problems, shortage);
-	}
+			if (!str_equal(supply->pool, entry->address_pool) ||
+				(other != u->config && !other->is_network &&
+					!u->config->is_network))
+				continue;
+			ip_set_add(&n->ranges, &supply->ranges);
+			shortage = supply->shortage ? describe_supply(supply) : NULL;
+			if (shortage)
+				strlist_add_once(&n->problems, shortage);
+		}
 }
 
 static json_int_t capped(uint64_t count)
@@ -242,43 +244,59 @@ static json_t *encode_addresses(const struct world *w, struct census *n)
 
 /* --- networks ----------------------------------------------------------------------------- */
 
-static bool is_rolling_out(const struct config *c)
+static bool is_rolling_out(const struct unit *u)
 {
-	return !c->invalid && !c->spec.invalid && !c->contested && !c->unstorable &&
-	       !c->obstacle && !config_is_stopped(c) && !rollout_is_complete(c);
+	const struct config *c = u->config;
+
+	return !c->invalid && !c->contested && !c->unstorable && !u->progress.obstacle &&
+	       !u->mistake && !u->stopped && !rollout_is_complete(u);
 }
 
-static json_t *network_status(const struct world *w, const struct config *c, size_t first)
+static void count_served(struct census *n, const struct world *w, const struct unit *u)
 {
-	const char *name = c->spec.entries[first].name;
-	json_t *addresses, *problems, *status;
-	struct census n = {.facts.is_rolling_out = is_rolling_out(c)};
+	add_ranges(n, w, u, &u->wanted);
+	if (unit_has_fallback(u))
+		add_ranges(n, w, u, &u->good);
+	FOR_EACH_NODE_OF (row, w, u)
+		count_node(n, row, u);
+	count_nodes_that_are_off(n, w, u);
+}
 
-	for (size_t i = first; i < c->spec.n_entries; i++) {
-		if (c->spec.entries[i].first != first)
-			continue;
-		if (c->rows || !c->fallback)
-			add_ranges(&n, &c->spec, &c->spec.entries[i]);
-		if (c->fallback)
-			add_ranges(&n, &c->fallback->spec, &c->spec.entries[i]);
-		for (const struct config *side = c; side; side = side->fallback)
-			for (const struct row *row = side->rows; row; row = row->next_of_owner)
-				count_node(&n, row, i);
-	}
-	count_nodes_that_are_off(&n, w, c, first);
-	addresses = encode_addresses(w, &n);
-	if (n.ambiguous)
-		strlist_printf(&n.problems,
+static void add_problems(struct census *n, const struct world *w, const struct unit *u)
+{
+	const struct class *class = class_of_unit(w, u);
+
+	if (n->ambiguous)
+		strlist_printf(&n->problems,
 			"several entries select node %s, which gets the first one; make their nodeSelectors exclude each other",
-			n.ambiguous->name);
-	explain_lack_of_nodes(&n);
-	if (c->spec.nodes_via_eth0 && w->hosts.problem)
-		strlist_add(&n.problems, w->hosts.problem);
+			n->ambiguous->name);
+	if (u->conflict || u->is_selector_wrong)
+		strlist_add(&n->problems, u->conflict ? u->conflict : u->mistake);
+	else
+		explain_lack_of_nodes(n);
+	if (class && class->trouble)
+		strlist_add(&n->problems, class->trouble);
+	if (u->is_in_use)
+		strlist_add(&n->problems, "it is removed when its last pod has ended");
+	if (w->hosts.is_wanted && w->hosts.problem)
+		strlist_add(&n->problems, w->hosts.problem);
+}
+
+json_t *network_status(const struct world *w, const struct unit *u)
+{
+	struct census n = {.facts.is_rolling_out = is_rolling_out(u)};
+	json_t *addresses, *problems, *status;
+
+	if (!u->conflict && !u->is_replaced)
+		count_served(&n, w, u);
+	addresses = encode_addresses(w, &n);
+	add_problems(&n, w, u);
 	problems = n.problems.n > 0 ? json_of_strings(&n.problems) : NULL;
 	ip_set_fini(&n.ranges);
 	strlist_fini(&n.problems);
-	status = json_pack("{ss so so* sI so*}", "name", name, "nodes", encode_nodes(&n, name),
-		"addresses", addresses, "podsWaiting", n.n_waiting, "problems", problems);
+	status = json_pack("{ss so so* sI sI so*}", "name", u->network, "nodes",
+		encode_nodes(&n, u), "addresses", addresses, "pods", n.n_pods, "podsWaiting",
+		n.n_waiting, "problems", problems);
 	if (n.facts.n_failing_pods > 0)
 		(void)json_object_set_new(
 			status, "podsFailing", json_integer(n.facts.n_failing_pods));
@@ -291,8 +309,9 @@ json_t *network_status_list(const struct world *w, const struct config *c)
 {
 	json_t *list = json_array();
 
-	for (size_t i = 0; i < c->spec.n_entries; i++)
-		if (c->spec.entries[i].first == i)
-			(void)json_array_append_new(list, network_status(w, c, i));
+	FOR_EACH_UNIT (u, &c->own)
+		if (u->network && !u->is_replaced &&
+			(u->wanted.pieces.n > 0 || unit_has_fallback(u)))
+			(void)json_array_append_new(list, network_status(w, u));
 	return list;
 }

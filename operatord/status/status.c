@@ -1,15 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/status/status.h"
 
-#include "common/base/shorten.h"
+#include "common/kube/objects/network_health.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
 #include "operatord/status/network_status.h"
-#include "operatord/status/rollout.h"
-#include "operatord/world/fallback.h"
+#include "operatord/status/rollout_state.h"
+#include "operatord/world/stored_rollouts.h"
 
 #define MAX_MESSAGE 2048 /* bytes after which no further pool is named */
-#define MAX_PROTECTIONS 500 /* bytes of a list of filters and limits */
 
 /* A condition as it should be; status NULL: there should be none. */
 struct wanted {
@@ -54,132 +53,10 @@ static void set_condition(
 	(void)json_object_set_new(condition, "observedGeneration", json_integer(generation));
 }
 
-/* A node that has not reported on this change may be unreachable, so the text does not say that it is applying the change. */
-static char *awaited_text(const struct row *row)
-{
-	const bool has_reported = (row->has_spec || row_is_current(row)) &&
-				  row->report != REPORT_NONE && !row->status.is_stale;
-
-	return describe_node(row,
-		has_reported ? "is applying the configuration" : "has not confirmed the configuration",
-		row->is_silent);
-}
-
-static void describe_protections(const struct config *c, struct buf *to)
-{
-	struct protections all = {};
-	const struct {
-		const struct strlist *names;
-		const char *text;
-	} parts[] = {
-		{&all.kept, "A node that gets it keeps these values of the change, which may be stricter"},
-		{&all.unkept, "These values of the change would make it invalid, so a node that runs a later configuration is not set back"},
-	};
-
-	if (c->fallback)
-		fallback_list_protections(c, &all);
-	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
-		cleanup_free char *joined = strlist_join(parts[i].names, ", "), *names = str_shorten(joined, MAX_PROTECTIONS);
-
-		str_sanitize(names);
-		if (parts[i].names->n > 0)
-			buf_printf(to, ". %s: %s", parts[i].text, names);
-	}
-	protections_fini(&all);
-}
-
-static char *stop_text(const struct config *c)
-{
-	const struct row *obstacle = c->obstacle;
-	cleanup_free char *cause = obstacle ? describe_obstacle(obstacle) : xstrdup(text_at(c->stopped, "message"));
-	struct buf text = BUF_INIT;
-
-	if (c->mistake)
-		buf_printf(&text, "the configuration has a mistake, so no node gets it: %s", c->mistake);
-	else
-		buf_puts(&text, cause);
-	if (c->fallback)
-		buf_printf(&text, ". The last good configuration, generation %lld, stays in force on %zu of %zu node%s",
-			(long long)json_integer_value(json_object_get(c->last_good, "generation")),
-			c->tally.selected - c->tally.updated, c->tally.selected, plural(c->tally.selected));
-	describe_protections(c, &text);
-	if (!c->mistake && (!obstacle || obstacle->is_down))
-		buf_printf(&text, ". To try the same spec again: kubectl annotate --overwrite ndcc %s " ANNOTATION_RETRY "=$(date +%%s)", c->name);
-	return buf_take(&text);
-}
-
-/* It begins with the message of the stop, by which fallback.c knows that the stop is stored. */
-static char *cut_off_text(const struct config *c)
-{
-	const long long generation = json_integer_value(json_object_get(c->last_good, "generation"));
-	struct buf text = BUF_INIT;
-
-	buf_puts(&text, text_at(c->stopped, "message"));
-	if (stop_awaits_return(c)) {
-		buf_printf(&text, ". The node is returning to the last good configuration, generation %lld", generation);
-		return buf_take(&text);
-	}
-	if (c->fallback)
-		buf_printf(&text, ". The change is undone: all nodes get the last good configuration, generation %lld", generation);
-	else
-		buf_puts(&text, ". No last good configuration is known, so the node keeps the change");
-	describe_protections(c, &text);
-	buf_printf(&text, ". Correct the change. To apply it all the same, set the chart's value acceptChange to %s, or: kubectl annotate --overwrite ndcc %s " ANNOTATION_ACCEPT "=%s",
-		c->change_id, c->name, c->change_id);
-	return buf_take(&text);
-}
-
-char *status_explain_unstorable(const struct config *c)
-{
-	return xasprintf("the NodeConfig of node %.100s cannot be written, because its CRD lacks fields of this configuration. Cilium may have replaced netclaim's CRDs: " ADVICE_APPLY_CRDS,
-		c->unstorable->name);
-}
-
-/* *ret_text has the message, the caller's. */
-static struct wanted rollout_condition(const struct config *c, const char *ledger_problem, char **ret_text)
-{
-	struct wanted wanted = {.type = CONDITION_ROLLOUT, .status = "False"};
-
-	if (c->invalid || c->spec.invalid) {
-		wanted.reason = "InvalidNodeSelector";
-		*ret_text = xstrdup(c->invalid ? c->invalid : c->spec.invalid);
-	} else if (c->contested) {
-		wanted.reason = "Conflict";
-		*ret_text = xasprintf("node %s belongs to %s, which is older", c->contested->name,
-			c->contested->owner ? c->contested->owner->name : "another configuration");
-	} else if (c->unstorable) {
-		wanted.reason = REASON_FIELDS_HIDDEN;
-		*ret_text = status_explain_unstorable(c);
-	} else if (ledger_problem && c->spec.n_supplies > 0) {
-		wanted.reason = "AddressesNotDivided";
-		*ret_text = xstrdup(ledger_problem);
-	} else if (stop_is_for_pods(c)) {
-		wanted.reason = stop_awaits_return(c) ? "InProgress" : "Stopped";
-		*ret_text = cut_off_text(c);
-	} else if (c->obstacle || config_is_stopped(c)) {
-		wanted.reason = "Stopped";
-		*ret_text = stop_text(c);
-	} else if (!rollout_is_complete(c)) {
-		wanted.reason = "InProgress";
-		if (c->awaited)
-			*ret_text = awaited_text(c->awaited);
-		else if (c->degraded)
-			*ret_text = describe_node(c->degraded, "has an older problem, which holds up no other node", true);
-	} else {
-		wanted.status = "True";
-		wanted.reason = "Complete";
-		if (c->tally.down > 0)
-			*ret_text = xasprintf("the rollout did not wait for %zu %s not Ready", c->tally.down,
-				c->tally.down == 1 ? "node that is" : "nodes that are");
-	}
-	wanted.message = *ret_text ? *ret_text : "";
-	return wanted;
-}
-
 static void describe_shortage(const struct supply *s, struct buf *to)
 {
 	buf_printf(to, "%s%s %s has no IPv%c address left for node %s", to->len ? "; " : "",
-		s->entry ? "network" : "address pool", s->pool, s->is_v6 ? '6' : '4', s->short_node);
+		s->piece->network ? "network" : "address pool", s->pool, s->is_v6 ? '6' : '4', s->short_node);
 	if (s->n_short > 1)
 		buf_printf(to, " and %zu more node%s", s->n_short - 1, plural(s->n_short - 1));
 	if (s->shortage && !s->per_node) {
@@ -196,67 +73,59 @@ static void describe_shortage(const struct supply *s, struct buf *to)
 /* text gets the message. */
 static struct wanted exhausted_condition(const struct config *c, struct buf *text)
 {
-	for (size_t i = 0; i < c->spec.n_supplies && text->len < MAX_MESSAGE; i++)
-		if (c->spec.supplies[i].n_short > 0)
-			describe_shortage(&c->spec.supplies[i], text);
+	FOR_EACH_UNIT (u, &c->own)
+		FOR_EACH_SUPPLY (supply, &u->supplies)
+			if (supply->n_short > 0 && text->len < MAX_MESSAGE)
+				describe_shortage(supply, text);
 	if (text->len > 0)
 		return (struct wanted){CONDITION_EXHAUSTED, "True", "RangeTooSmall", text->data};
-	return (struct wanted){CONDITION_EXHAUSTED, c->spec.n_supplies > 0 ? "False" : NULL, "EnoughAddresses", ""};
+	return (struct wanted){CONDITION_EXHAUSTED, config_divides_addresses(c) ? "False" : NULL, "EnoughAddresses", ""};
 }
 
-/* kstatus reads these conditions. Once a spec has been rolled out, a node that restarts or joins does not make it unready. */
-static void set_standard_conditions(json_t *conditions, const struct config *c, const struct wanted *rollout, int64_t wall_now_ms)
+/* kstatus reads these conditions. */
+static void set_standard_conditions(json_t *conditions, const struct config *c, const struct rollout_state *state, int64_t wall_now_ms)
 {
-	const bool is_moving = str_equal(rollout->reason, "InProgress"), is_undivided = str_equal(rollout->reason, "AddressesNotDivided");
-	const bool is_stalled = str_equal(rollout->status, "False") && !is_moving && !is_undivided;
-	const bool is_reconciling = is_undivided ||
-		(is_moving && !config_is_proven(c) && (c->tally.busy > 0 || c->tally.updated + c->tally.down_behind < c->tally.selected));
+	const char *message = state->message ? state->message : "";
 	const struct wanted all[] = {
-		is_stalled || is_reconciling ? (struct wanted){"Ready", "False", rollout->reason, rollout->message}
-					     : (struct wanted){"Ready", "True", "Complete", ""},
-		{CONDITION_STALLED, is_stalled ? "True" : NULL, rollout->reason, rollout->message},
-		{CONDITION_RECONCILING, is_reconciling ? "True" : NULL, rollout->reason, rollout->message},
+		state->is_stalled || state->is_reconciling ? (struct wanted){"Ready", "False", state->reason, message}
+							   : (struct wanted){"Ready", "True", REASON_COMPLETE, ""},
+		{CONDITION_STALLED, state->is_stalled ? "True" : NULL, state->reason, message},
+		{CONDITION_RECONCILING, state->is_reconciling ? "True" : NULL, state->reason, message},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
 		set_condition(conditions, &all[i], c->generation, wall_now_ms);
 }
 
-static void set_or_delete(json_t *object, const char *name, json_t *value)
+static struct wanted rollout_condition(const struct rollout_state *state)
 {
-	(void)(value ? json_object_set(object, name, value) : json_object_del(object, name));
+	return (struct wanted){CONDITION_ROLLOUT, str_equal(state->reason, REASON_COMPLETE) ? "True" : "False", state->reason,
+		state->message ? state->message : ""};
 }
 
 bool status_has_rollout(const struct world *w, const struct config *c)
 {
 	const json_t *present = find_condition(c->status, CONDITION_ROLLOUT);
-	cleanup_free char *text = NULL;
-	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
+	cleanup_rollout_state struct rollout_state state = rollout_state_of(w, c);
+	const struct wanted rollout = rollout_condition(&state);
 
 	return has_text(present, "reason", rollout.reason) && has_text(present, "message", rollout.message) &&
 	       json_integer_value(json_object_get(present, "observedGeneration")) == c->generation;
 }
 
-json_t *status_make(const struct world *w, const struct config *c, int64_t wall_now_ms)
+/* Takes value. */
+static void set_or_delete(json_t *object, const char *name, json_t *value)
+{
+	(void)(value ? json_object_set_new(object, name, value) : json_object_del(object, name));
+}
+
+static void add_cluster_members(const struct world *w, const struct config *c, json_t *status, int64_t wall_now_ms)
 {
 	const struct wanted conflict = {CONDITION_CONFLICT, c->contested ? "True" : NULL, "configurationConflict", ""};
-	json_t *status = c->status ? json_deep_copy(c->status) : json_object();
-	json_t *conditions = json_get_or_add(status, "conditions", json_array), *own;
-	json_t *left = multus_pods_report_left(&w->multus_pods);
-	cleanup_free char *text = NULL;
-	const struct wanted rollout = rollout_condition(c, world_ledger_problem(w), &text);
-	cleanup_buf struct buf shortage = BUF_INIT;
-	const struct wanted exhausted = exhausted_condition(c, &shortage);
+	json_t *conditions = json_object_get(status, "conditions");
 
 	set_condition(conditions, &conflict, c->generation, wall_now_ms);
-	set_condition(conditions, &rollout, c->generation, wall_now_ms);
-	own = json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT));
-	set_or_delete(own, CONDITION_FIELDS, c->fields);
-	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
-	set_standard_conditions(conditions, c, &rollout, wall_now_ms);
-	set_or_delete(status, STATUS_LAST_GOOD, strlen(text_at(c->last_good, SAVED_SPEC)) <= MAX_SAVED_SPEC ? c->last_good : NULL);
-	set_or_delete(status, STATUS_STOPPED, c->stopped);
-	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
+	set_or_delete(json_array_get(conditions, find_place(conditions, CONDITION_ROLLOUT)), CONDITION_FIELDS, json_incref(c->fields));
 	(void)json_object_set_new(status, "nodes",
 		json_pack("{sI sI sI sI sI sI so*}", "selected", (json_int_t)c->tally.selected, "updated",
 			(json_int_t)c->tally.updated, "applied", (json_int_t)c->tally.applied, "refused",
@@ -264,8 +133,53 @@ json_t *status_make(const struct world *w, const struct config *c, int64_t wall_
 			(json_int_t)(c->tally.working - c->tally.applied), "notReady",
 			c->tally.down > 0 || json_object_get(json_object_get(status, "nodes"), "notReady")
 				? json_integer((json_int_t)c->tally.down) : NULL));
-	if (c->spec.n_entries > 0 || json_object_get(status, "networks"))
+	if (c->own.n > 1 || json_object_get(status, "networks"))
 		(void)json_object_set_new(status, "networks", network_status_list(w, c));
-	(void)(left ? json_object_set_new(status, STATUS_LEFT_PODS, left) : json_object_del(status, STATUS_LEFT_PODS));
+	set_or_delete(status, STATUS_LEFT_PODS, multus_pods_report_left(&w->multus_pods));
+}
+
+/* A Network is ready only if a pod of it can start. */
+static void add_network_members(const struct world *w, const struct config *c, json_t *status, struct rollout_state *state)
+{
+	json_auto_t *counts = network_status(w, c->own.v[0]);
+	const json_t *health = json_object_get(counts, STATUS_HEALTH);
+	const struct class *class = class_of_unit(w, c->own.v[0]);
+
+	for (const char *const *name = (const char *const[]){"addresses", "problems", "podsFailing", NULL}; *name; name++)
+		(void)json_object_del(status, *name);
+	(void)json_object_update(status, counts);
+	if (state->is_stalled || state->is_reconciling || c->is_deleted)
+		return;
+	if (json_integer_value(json_at(counts, "nodes", "offering")) == 0) {
+		state->is_stalled = str_equal(text_at(health, "reason"), REASON_NO_POD);
+		state->reason = state->is_stalled ? REASON_NO_POD : REASON_NOT_OFFERED;
+		str_replace(&state->message, text_at(health, "message"));
+	} else if (class && !class_is_served(w, class)) {
+		state->reason = "NoDeviceClass";
+		str_replace(&state->message, class->trouble);
+	} else {
+		return;
+	}
+	state->is_reconciling = !state->is_stalled;
+}
+
+json_t *status_make(const struct world *w, const struct config *c, int64_t wall_now_ms)
+{
+	json_t *status = json_is_object(c->status) ? json_deep_copy(c->status) : json_object();
+	json_t *conditions = json_get_or_add(status, "conditions", json_array);
+	cleanup_rollout_state struct rollout_state state = rollout_state_of(w, c);
+	const struct wanted rollout = rollout_condition(&state);
+	cleanup_buf struct buf shortage = BUF_INIT;
+	const struct wanted exhausted = exhausted_condition(c, &shortage);
+
+	set_condition(conditions, &rollout, c->generation, wall_now_ms);
+	set_condition(conditions, &exhausted, c->generation, wall_now_ms);
+	if (c->is_network)
+		add_network_members(w, c, status, &state);
+	else
+		add_cluster_members(w, c, status, wall_now_ms);
+	set_standard_conditions(conditions, c, &state, wall_now_ms);
+	stored_rollouts_write(c, status);
+	(void)json_object_set_new(status, "observedGeneration", json_integer(c->generation));
 	return status;
 }

@@ -1,243 +1,53 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "operatord/world/fallback.h"
 
-#include <assert.h>
-#include <inttypes.h>
-
-#include "common/base/siphash.h"
 #include "common/record/json_member.h"
 #include "operatord/world/next_hops.h"
 
-/* Members of STATUS_STOPPED. */
-#define STOP_PODS   "podsCutOff"
-#define STOP_UNDONE "undone"
-
-static uint64_t hash_of_text(const char *text)
-{
-	return text ? siphash_stable(text, strlen(text)) : 0;
-}
-
-static json_t *encode_hash(uint64_t hash)
-{
-	return json_sprintf("%016" PRIx64, hash);
-}
-
-static bool stop_has_hash(const struct config *c, const char *member, uint64_t hash)
-{
-	return strtoull(text_at(c->stopped, member), NULL, 16) == hash;
-}
-
-/* --- what is remembered ------------------------------------------------------------------- */
-
-/* Copies a member of the status into *own, but only if it has changed: *own may be newer than the status, and an older CRD drops the member. */
-static void follow_member(
-	json_t **own, const char *name, const json_t *before, const json_t *now)
-{
-	const json_t *old = json_object_get(before, name), *new = json_object_get(now, name);
-
-	if (old == new || json_equal(old, new))
-		return;
-	json_decref(*own);
-	*own = json_deep_copy(new);
-}
-
-/* With the generation, an ID that stays in the values does not accept the same change when it is made again.
- * The letter keeps YAML from reading the ID as a number. */
-static void identify_change(struct config *c)
-{
-	const uint64_t from = hash_of_text(text_at(c->last_good, SAVED_SPEC));
-	const uint64_t generation =
-		(uint64_t)json_integer_value(json_object_get(c->last_good, "generation"));
-
-	(void)snprintf(c->change_id, sizeof(c->change_id), "c%08" PRIx32,
-		(uint32_t)((from >> 32 ^ hash_of_text(c->spec.text)) + generation));
-}
-
-void fallback_read(struct config *c, const json_t *object, bool is_known)
-{
-	const json_t *before = is_known ? c->status : NULL,
-		     *now = json_object_get(object, "status");
-
-	if (!is_known) {
-		json_decref(take_ptr(c->last_good));
-		json_decref(take_ptr(c->stopped));
-	}
-	if (c->hidden)
-		return;
-	if (json_object_get(now, STATUS_LAST_GOOD))
-		follow_member(&c->last_good, STATUS_LAST_GOOD, before, now);
-	follow_member(&c->stopped, STATUS_STOPPED, before, now);
-	c->attempt = hash_of_text(c->spec.text) ^
-		     hash_of_text(find_annotation(object, ANNOTATION_RETRY));
-	identify_change(c);
-	c->is_accepted = str_equal(find_annotation(object, ANNOTATION_ACCEPT), c->change_id);
-	if (!stop_has_hash(c, "attempt", c->attempt) || (c->is_accepted && stop_is_for_pods(c)))
-		json_decref(take_ptr(c->stopped));
-}
-
-bool config_is_proven(const struct config *c)
-{
-	return str_equal(text_at(c->last_good, SAVED_SPEC), c->spec.text);
-}
-
-void config_set_proven(struct config *c)
-{
-	json_decref(c->last_good);
-	c->last_good = json_pack(
-		"{sI ss}", "generation", (json_int_t)c->generation, SAVED_SPEC, c->spec.text);
-}
-
-bool config_is_stopped(const struct config *c)
-{
-	return c->stopped || c->mistake || c->spec.invalid;
-}
-
-void config_stop(struct config *c, const struct row *row, const char *message)
-{
-	json_decref(c->stopped);
-	c->stopped = json_pack("{ss ss so so}", "node", row->name, "message", message,
-		"attempt", encode_hash(c->attempt), "variant",
-		encode_hash(hash_of_text(row->variant->text)));
-}
-
-void config_stop_for_pods(struct config *c, const struct row *row, const char *message)
-{
-	config_stop(c, row, message);
-	(void)json_object_set_new(c->stopped, STOP_PODS,
-		json_integer((json_int_t)config_count_blamed_pods(c, row)));
-}
-
-bool stop_is_for_pods(const struct config *c)
-{
-	return json_integer_value(json_object_get(c->stopped, STOP_PODS)) > 0;
-}
-
-bool stop_awaits_return(const struct config *c)
-{
-	return stop_is_for_pods(c) && c->good.text &&
-	       !json_is_true(json_object_get(c->stopped, STOP_UNDONE));
-}
-
-void stop_set_undone(struct config *c)
-{
-	(void)json_object_set_new(c->stopped, STOP_UNDONE, json_true());
-}
-
-/* Once the node is back on the last good spec, it reports no pod as cut off, so an
- * operator that restarts without the stop would try the change again.
- * An older CRD keeps only the condition. */
-bool stop_is_stored(const struct config *c)
-{
-	const char *message = text_at(c->stopped, "message");
-
-	return str_equal(text_at(json_object_get(c->status, STATUS_STOPPED), "message"),
-		       message) ||
-	       str_has_prefix(text_at(find_condition(c->status, CONDITION_ROLLOUT), "message"),
-		       message);
-}
-
-/* Without a last good spec, every network counts as changed. network is as for next_hops_differ(). */
-static bool changes_next_hops(struct config *c, const struct row *row, const char *network)
-{
-	return !c->good.text ||
-	       next_hops_differ(node_spec_variant(&c->good, &row->labels)->next_hops,
-		       node_spec_variant(&c->spec, &row->labels)->next_hops, network);
-}
-
-bool stop_is_obsolete(struct config *c, const struct row *row)
-{
-	return row->is_node && !c->invalid &&
-	       (!selector_matches(&c->selector, &row->labels) ||
-		       !stop_has_hash(c, "variant",
-			       hash_of_text(node_spec_variant(&c->spec, &row->labels)->text)) ||
-		       (stop_awaits_return(c) && !changes_next_hops(c, row, "")));
-}
-
-/* --- pods that are cut off ---------------------------------------------------------------- */
-
-bool row_runs_its_spec(const struct row *row)
-{
-	return row->owner && (row->has_spec || row_is_current(row)) &&
-	       (report_is_success(row->report) ||
-		       (row->report == REPORT_LACKS_AS_BEFORE && !row->status.is_stale));
-}
-
-size_t config_count_blamed_pods(struct config *c, const struct row *row)
-{
-	size_t n = 0;
-
-	if (!row->cut_off || c->is_accepted || config_is_proven(c))
-		return 0;
-	JSON_FOR_EACH_MEMBER (network, pods, row->cut_off)
-		if (changes_next_hops(c, row, network))
-			n += (size_t)json_integer_value(pods);
-	return n;
-}
-
 /* --- the fallback ------------------------------------------------------------------------- */
 
-void fallback_free(struct world *w, struct config *c)
+static const struct fallback *find_fallback(const struct row *row, size_t at)
 {
-	struct config *fallback = take_ptr(c->fallback);
-
-	if (!fallback)
-		return;
-	assert(w->configs);
-	HASH_DELETE(hh, w->configs, fallback);
-	node_spec_fini(&fallback->spec);
-	free(fallback->name);
-	free(fallback);
-	w->replan = w->has_new_specs = true;
+	LIST_FOR_EACH (const struct fallback, fallback, &row->owner->all.v[at]->fallbacks)
+		if (fallback->good == row->good && fallback->wanted == row->wanted)
+			return fallback;
+	return nullptr;
 }
 
-/* The slash keeps the fallback's name apart from those of all ClusterConfigs. */
-static void fallback_new(struct world *w, struct config *c, const char *text)
+static bool is_valid_spec(const void *ctx, const json_t *spec)
 {
-	json_auto_t *spec = json_loads(text, JSON_ALLOW_NUL, NULL);
+	const struct world *w = ctx;
+	cleanup_free char *network = nullptr;
+	cleanup_free char *mistake = w->check_spec ? w->check_spec(spec, &network) : nullptr;
 
-	if (!json_is_object(spec))
-		return;
-	c->fallback = NEW(struct config, .name = xasprintf("%s/" STATUS_LAST_GOOD, c->name),
-		.origin = c, .whole_hash = hash_of_text(text),
-		.generation = json_integer_value(json_object_get(c->last_good, "generation")));
-	node_spec_init(&c->fallback->spec, spec);
-	c->fallback->spec.newer = &c->spec;
-	HASH_ADD_KEYPTR(
-		hh, w->configs, c->fallback->name, strlen(c->fallback->name), c->fallback);
-	w->replan = w->has_new_specs = true;
+	return !mistake;
 }
 
-static void update_good_spec(struct config *c, const char *text)
+/* An entry with an invalid selector stands in if no entry selects the node. */
+static const json_t *wanted_spec(const struct row *row, size_t at)
 {
-	json_auto_t *spec = NULL;
-
-	if (str_equal(c->good.text, text))
-		return;
-	node_spec_fini(&c->good);
-	spec = text ? json_loads(text, JSON_ALLOW_NUL, NULL) : NULL;
-	if (!json_is_object(spec))
-		return;
-	node_spec_init(&c->good, spec);
-	node_spec_set_fixed(&c->good, &(struct ip_set){});
+	FOR_EACH_POINTER (struct piece, piece, &row->owner->all.v[at]->wanted.pieces)
+		if (piece->is_invalid && !row->wanted->choices[at].piece)
+			return variant_with(&row->owner->variants, row->wanted, at,
+				(struct choice){.piece = piece})
+				->given;
+	return row->wanted->given;
 }
 
-void fallbacks_update(struct world *w)
+/* The piece as that spec has it. The caller owns the result. */
+static json_t *given_in(const json_t *spec, const struct piece *piece)
 {
-	FOR_EACH_CLUSTER_CONFIG(c, w)
-	{
-		const char *text = text_at(c->last_good, SAVED_SPEC);
-		const bool is_needed = config_is_stopped(c) && !config_is_proven(c);
+	json_t *given;
 
-		update_good_spec(c, config_is_proven(c) ? NULL : text);
-		if (c->fallback &&
-			(!is_needed || c->fallback->whole_hash != hash_of_text(text)))
-			fallback_free(w, c);
-		if (is_needed && !c->fallback)
-			fallback_new(w, c, text);
-	}
+	if (piece->network)
+		return json_shared(json_find_by(
+			json_object_get(spec, "networks"), "name", piece->network));
+	given = json_copy(piece->given);
+	json_copy_member(given, spec, "pools");
+	return given;
 }
 
-static void add_sorted(struct strlist *to, const struct strlist *from)
+static void add_names(struct strlist *to, const struct strlist *from)
 {
 	for (size_t i = 0; i < from->n; i++)
 		strlist_add_once(to, from->v[i]);
@@ -245,77 +55,154 @@ static void add_sorted(struct strlist *to, const struct strlist *from)
 		qsort(to->v, to->n, sizeof(*to->v), str_compare_p);
 }
 
-void fallback_list_protections(const struct config *c, struct protections *to)
+static const struct fallback *add_fallback(
+	const struct world *w, const struct row *row, size_t at)
 {
-	for (const struct variant *v = c->fallback->spec.variants; v; v = v->hh.next) {
-		add_sorted(&to->kept, &v->protections.kept);
-		add_sorted(&to->unkept, &v->protections.unkept);
-	}
+	const struct piece *good = row->good->choices[at].piece;
+	struct unit *u = row->owner->all.v[at];
+	struct fallback fallback = {.good = row->good, .wanted = row->wanted, .piece = good};
+	struct protections found;
+	json_auto_t *spec = protections_keep(
+		row->good->given, wanted_spec(row, at), u->network, is_valid_spec, w, &found);
+	json_auto_t *given = found.kept.n > 0 ? given_in(spec, good) : nullptr;
+
+	LIST_FOR_EACH (const struct fallback, earlier, &u->fallbacks)
+		if (json_equal(earlier->piece->given, given))
+			fallback.piece = earlier->piece;
+	if (given && fallback.piece == good)
+		fallback.piece = fallback.owned = piece_new(u, given, u->network != nullptr);
+	fallback.has_unkept = found.unkept.n > 0;
+	add_names(&u->protections.kept, &found.kept);
+	add_names(&u->protections.unkept, &found.unkept);
+	protections_fini(&found);
+	LIST_ADD(&u->fallbacks, fallback);
+	return &u->fallbacks.v[u->fallbacks.n - 1];
 }
 
-json_t *row_encode_source(const struct row *row)
+struct choice fallback_choice(const struct world *w, const struct row *row, size_t at)
 {
-	const struct config *owner = row->owner;
+	const struct fallback *fallback = find_fallback(row, at);
 
-	return json_sprintf("%s/%" PRId64, (owner->origin ? owner->origin : owner)->name,
-		owner->generation);
+	if (!row->good->choices[at].piece)
+		return row->good->choices[at];
+	return (struct choice){
+		.piece = (fallback ? fallback : add_fallback(w, row, at))->piece};
 }
 
-void row_read_source(struct row *row, const char *text)
-{
-	const char *slash = text ? strchr(text, '/') : NULL;
+/* --- which nodes get it ------------------------------------------------------------------- */
 
-	row->source_name = slash ? siphash_stable(text, (size_t)(slash - text)) : 0;
-	row->source_generation = slash ? strtoll(slash + 1, NULL, 10) : 0;
+bool cell_has_good(const struct row *row, size_t at)
+{
+	return row->cells[at].settings == row->good->slots[at].settings;
 }
 
-/* Whether the NodeConfig has an older spec than the last good one, as after a restore. A newer spec may stay: it is from an earlier stopped
- * rollout, and works on this node. */
-static bool predates_fallback(
-	const struct config *c, const struct row *row, const struct variant *good)
+static uint64_t settings_of_fallback(const struct row *row, size_t at)
 {
-	return (row->source_name != hash_of_text(c->name) ||
-		       row->source_generation < c->fallback->generation) &&
-	       !row_has_variant(row, good);
+	const struct fallback *fallback = find_fallback(row, at);
+
+	return fallback ? fallback->piece->entry_hash + fallback->piece->pools_settings
+			: row->good->slots[at].settings;
 }
 
-static bool has_ranges_of(const struct variant *v, const struct supply *old)
+bool cell_has_fallback(const struct row *row, size_t at)
 {
-	ARRAY_FOR_EACH (const struct supply, supply, v->spec->supplies, v->spec->n_supplies)
-		if (variant_has_supply(v, supply) && str_equal(supply->pool, old->pool) &&
-			ip_set_count_common(&supply->ranges, &old->ranges) ==
-				ip_set_count(&old->ranges))
+	return row->cells[at].settings == settings_of_fallback(row, at);
+}
+
+/* Whether the NodeConfig has an older revision than the last good one, as after a restore. A newer one may
+ * stay: it is from an earlier stopped rollout, and works on this node. */
+static bool predates_last_good(const struct row *row, size_t at)
+{
+	const struct unit *u = row->owner->all.v[at];
+
+	return !u->config->is_network && !cell_has_good(row, at) &&
+	       (row->source_generation < u->good_generation ||
+		       row->source_name != lasting_hash_of_text(u->config->name));
+}
+
+static bool has_addresses_of(const struct piece *piece, const struct supply *old)
+{
+	for (size_t i = 0; piece && i < piece->n_supplies; i++)
+		if (str_equal(piece->supplies[i].pool, old->pool) &&
+			ip_set_count_common(&piece->supplies[i].configured, &old->configured) ==
+				ip_set_count(&old->configured))
 			return true;
 	return false;
 }
 
-/* A node that the rollout has not reached keeps its spec, but gets its addresses from the ranges of the new one. So a larger range reaches it at once.
- * It needs the fallback only if the new spec has taken addresses from a network. */
-bool fallback_takes(
-	struct config *c, const struct row *row, const struct variant *wanted, bool has_it)
+/* A node that the rollout has not reached keeps its revision, but gets its addresses from the ranges of the
+ * wanted one. So a larger range reaches it at once. */
+static bool change_takes_addresses(const struct row *row, size_t at)
 {
-	const struct variant *old = node_spec_variant(&c->fallback->spec, &row->labels);
-	const struct variant *good = node_spec_variant(&c->good, &row->labels);
+	const struct piece *good = row->good->slots[at].piece;
+
+	for (size_t i = 0; good && i < good->n_supplies; i++)
+		if (!has_addresses_of(row->wanted->slots[at].piece, &good->supplies[i]))
+			return true;
+	return false;
+}
+
+static bool suffers_from_earlier_change(const struct row *row, size_t at)
+{
+	const char *network = row->owner->all.v[at]->network;
+
+	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK)
+		return row->cells[at].is_last_change;
+	return row->cut_off && (network ? json_object_get(row->cut_off, network) != nullptr
+					: row->cells[at].is_last_change);
+}
+
+bool fallback_takes(const struct row *row, size_t at)
+{
+	const struct unit *u = row->owner->all.v[at];
+	const struct cell *cell = &row->cells[at];
+	const struct fallback *fallback = find_fallback(row, at);
+	const uint64_t wanted = row->wanted->slots[at].settings;
+	const bool has_it =
+		cell->settings == wanted || (cell->level == LEVEL_WANTED && cell->has_target);
 
 	if (!row->exists || (!row->has_pools && !has_it))
 		return true;
+	/* The status may have been lost, and the network may have pods. */
+	if (!unit_has_last_good(u))
+		return cell->is_set_back;
 	/* The node may run a protection that the fallback cannot have. */
-	if (old->protections.unkept.n > 0 && !predates_fallback(c, row, good) &&
-		!row_has_variant(row, good) && !row_has_variant(row, old))
+	if (fallback && fallback->has_unkept && !predates_last_good(row, at) &&
+		!cell_has_good(row, at) && !cell_has_fallback(row, at))
 		return false;
 	/* If only protections have changed, there is nothing to set back, and the node can still show that they work. */
-	if (row->is_set_back && !(has_it && old->hash == wanted->hash))
+	if (cell->is_set_back && !(has_it && settings_of_fallback(row, at) == wanted))
 		return true;
-	if (stop_is_for_pods(c) && stop_is_stored(c))
+	if (stop_is_for_pods(u) && stop_is_stored(u))
 		return true;
 	if (has_it)
-		return wanted->mistake != NULL;
-	if (row->report == REPORT_REFUSED || row->report == REPORT_LOST_NETWORK || row->cut_off)
-		return true; /* by an earlier change */
-	if (predates_fallback(c, row, good))
-		return true;
-	ARRAY_FOR_EACH (const struct supply, supply, old->spec->supplies, old->spec->n_supplies)
-		if (variant_has_supply(old, supply) && !has_ranges_of(wanted, supply))
-			return true;
-	return false;
+		return u->mistake != nullptr;
+	return suffers_from_earlier_change(row, at) || predates_last_good(row, at) ||
+	       (!u->mistake && change_takes_addresses(row, at));
+}
+
+/* --- pods that are cut off ---------------------------------------------------------------- */
+
+bool change_moves_next_hops(const struct row *row, size_t at, const char *network)
+{
+	struct variants *all = &row->owner->variants;
+
+	return next_hops_differ(
+		variant_next_hops(variant_with(all, row->variant, at, row->good->choices[at])),
+		variant_next_hops(
+			variant_with(all, row->variant, at, row->wanted->choices[at])),
+		network);
+}
+
+size_t count_blamed_pods(const struct row *row, size_t at)
+{
+	const struct unit *u = row->owner->all.v[at];
+	size_t n = 0;
+
+	if (!row->cut_off || u->is_accepted || u->is_proven)
+		return 0;
+	JSON_FOR_EACH_MEMBER (network, pods, row->cut_off)
+		if (change_moves_next_hops(row, at, network))
+			n += (size_t)json_integer_value(pods);
+	return n;
 }

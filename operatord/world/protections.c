@@ -89,6 +89,7 @@ static const struct form {
 struct merge {
 	json_t *spec; /* the result so far */
 	const json_t *newer;
+	const char *network;
 	spec_is_valid_fn *is_valid; /* NULL: every value is taken */
 	const void *ctx;
 	struct protections *outcome;
@@ -197,25 +198,28 @@ static void keep_protection(struct merge *m, const struct form *form, size_t at,
 
 static void keep_all_protections(struct merge *m, const json_t *older)
 {
-	m->spec = json_shared(older);
-	ARRAY_FOR_EACH (const struct form, form, forms, ARRAY_SIZE(forms))
-		JSON_FOR_EACH_AT (i, entry, json_object_get(older, form->list)) {
-			const char *name = text_at(entry, "name");
-			const json_t *successor = find_named(m->newer, "networks", name);
+	const struct form *form = &forms[!m->network];
 
-			if (!successor)
-				successor = find_named(m->newer, "pools", name);
-			ARRAY_FOR_EACH (const struct protection, p, protections,
-				ARRAY_SIZE(protections))
-				keep_protection(m, form, i, p, successor);
-		}
+	m->spec = json_shared(older);
+	JSON_FOR_EACH_AT (i, entry, json_object_get(older, form->list)) {
+		const char *name = text_at(entry, "name");
+		const json_t *successor = find_named(m->newer, "networks", name);
+
+		if (m->network && !str_equal(name, m->network))
+			continue;
+		if (!successor)
+			successor = find_named(m->newer, "pools", name);
+		ARRAY_FOR_EACH (
+			const struct protection, p, protections, ARRAY_SIZE(protections))
+			keep_protection(m, form, i, p, successor);
+	}
 }
 
 /* A check decodes the whole spec, so the values are checked one by one only if they fail together. */
-json_t *protections_keep(const json_t *older, const json_t *newer, spec_is_valid_fn *is_valid,
-	const void *ctx, struct protections *ret)
+json_t *protections_keep(const json_t *older, const json_t *newer, const char *network,
+	spec_is_valid_fn *is_valid, const void *ctx, struct protections *ret)
 {
-	struct merge m = {.newer = newer, .ctx = ctx, .outcome = ret};
+	struct merge m = {.newer = newer, .network = network, .ctx = ctx, .outcome = ret};
 
 	*ret = (struct protections){};
 	keep_all_protections(&m, older);

@@ -20,7 +20,8 @@ struct protections {
 typedef bool spec_is_valid_fn(const void *ctx, const json_t *spec);
 
 /* Returns older with each protection of newer, unless older's value is known to be at least as strict. Both specs are
- * those of one node, and unchecked. The caller owns the result, which shares what is unchanged with them. */
+ * those of one node, and unchecked. It changes only this network, or with NULL only the pools. The caller owns the result, which shares what is unchanged with them. */
 [[nodiscard]] json_t *protections_keep(const json_t *older, const json_t *newer,
-	spec_is_valid_fn *is_valid, const void *ctx, struct protections *ret);
+	const char *network, spec_is_valid_fn *is_valid, const void *ctx,
+	struct protections *ret);
 void protections_fini(struct protections *p);

@@ -178,6 +178,21 @@ static void set_bounded(json_t *map, const char *name, json_t *value)
 	json_decref(value);
 }
 
+enum report read_report_beside_loss(const json_t *object)
+{
+	return judge_applied(object, find_annotation(object, ANNOTATION_LACKED));
+}
+
+json_t *read_lost(const json_t *object)
+{
+	json_t *lost = json_object();
+
+	JSON_FOR_EACH (network, networks_of(json_object_get(object, "status")))
+		if (*text_at(network, "problem") && *text_at(network, "offeredWith"))
+			set_bounded(lost, text_at(network, "name"), json_true());
+	return lost;
+}
+
 static json_t *parse_pods(const char *text)
 {
 	int64_t n;
@@ -246,12 +261,12 @@ static void read_wants(struct node_status *s, const json_t *condition)
 	ip_set_sort(&s->wants);
 }
 
-static void read_waiting(struct node_status *s, const json_t *waiting)
+static void read_counts(json_t **to, const json_t *counts)
 {
-	json_decref(s->waiting);
-	s->waiting = waiting ? json_object() : NULL;
-	JSON_FOR_EACH_MEMBER (pool, count, waiting)
-		set_bounded(s->waiting, pool,
+	json_decref(*to);
+	*to = counts ? json_object() : NULL;
+	JSON_FOR_EACH_MEMBER (name, count, counts)
+		set_bounded(*to, name,
 			json_integer(MAX(1, MIN(json_integer_value(count), MAX_IN_USE))));
 }
 
@@ -268,6 +283,22 @@ static void read_networks(struct node_status *s, const json_t *networks)
 		set_bounded(s->networks, text_at(network, "name"),
 			*problem ? json_string(problem) : json_true());
 	}
+}
+
+static void read_routers(struct node_status *s, const json_t *status)
+{
+	json_decref(s->routers);
+	s->routers = json_object();
+	s->has_lost_router = false;
+	JSON_FOR_EACH (entry,
+		json_object_get(find_condition(status, CONDITION_ACCEPTED), CONDITION_ROUTERS))
+		if (json_is_true(json_object_get(entry, "router")))
+			set_bounded(s->routers, text_at(entry, "pool"), json_true());
+	JSON_FOR_EACH (network, networks_of(status))
+		if (json_is_true(json_object_get(network, NETWORK_ROUTER_LOST))) {
+			set_bounded(s->routers, text_at(network, "name"), json_false());
+			s->has_lost_router = true;
+		}
 }
 
 static void read_lack_codes(struct node_status *s, const json_t *lacks)
@@ -290,8 +321,10 @@ void node_status_read(struct node_status *s, const json_t *object)
 	read_wants(s, addresses);
 	json_decref(s->failures);
 	s->failures = node_failures_read(status);
-	read_waiting(s, json_object_get(addresses, CONDITION_WAITING));
+	read_counts(&s->waiting, json_object_get(addresses, CONDITION_WAITING));
+	read_counts(&s->pods, json_object_get(status, STATUS_PODS));
 	read_networks(s, networks_of(status));
+	read_routers(s, status);
 	read_lack_codes(s, json_object_get(applied, CONDITION_LACKS));
 	free(s->lacks);
 	s->lacks = has_status(applied, "False")
@@ -306,7 +339,9 @@ void node_status_fini(struct node_status *s)
 	ip_set_fini(&s->wants);
 	json_decref(s->failures);
 	json_decref(s->waiting);
+	json_decref(s->pods);
 	json_decref(s->networks);
+	json_decref(s->routers);
 	free(s->lacks);
 	free(s->lack_codes);
 	*s = (struct node_status){};

@@ -24,6 +24,9 @@ enum report {
 
 /* Judges a NodeConfig. If ret_cause is not NULL it gets an explanation, which the caller frees, or NULL. */
 enum report read_report(const json_t *object, char **ret_cause);
+/* For REPORT_LOST_NETWORK: what the report would be without that loss, and a new set of the lost networks' names. */
+enum report read_report_beside_loss(const json_t *object);
+json_t *read_lost(const json_t *object);
 /* Whether the configuration is applied, apart from missing adapters, addresses or routers. */
 bool report_is_success(enum report report);
 /* The networks that are cut off by the report on the present spec, each with its number of pods; NULL if there are none.
@@ -36,12 +39,15 @@ struct node_status {
 	bool reports_in_use;       /* there was a report with in_use */
 	bool is_in_use_current;    /* in_use is that of this generation */
 	bool reports_wants;        /* it says whether pods wait for addresses */
+	bool has_lost_router;      /* routers has a false */
 	bool lacks_networks;       /* networks has one that is not offered */
 	struct ip_set in_use;      /* from the last report that listed addresses */
 	struct ip_set other_hosts; /* those of in_use that no pod of the node has */
 	struct ip_set wants;       /* the subnets in which pods wait for an address */
 	json_t *waiting;  /* address pool -> number of waiting claims; NULL if not reported */
 	json_t *networks; /* network -> true, or why it is not offered; NULL if not reported */
+	json_t *pods; /* network -> its number of pods, if it has any; NULL if not reported */
+	json_t *routers; /* network -> true if a router has answered its pods, false if the node has lost it */
 	json_t *failures; /* node_failures_read() */
 	char *lacks;      /* the message of the condition Applied if that is False, or NULL */
 	char *lack_codes; /* its CONDITION_LACKS as JSON, or NULL */

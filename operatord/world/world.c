@@ -10,11 +10,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "common/base/log.h"
-#include "common/kube/objects/network_addresses.h"
-#include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
-#include "operatord/world/fallback.h"
+#include "operatord/world/cells.h"
+#include "operatord/world/configs.h"
 
 #define OUT_OF_SERVICE "node.kubernetes.io/out-of-service"
 /* Addresses of a Node that count. A node writes its own status, and a compromised one could name a whole range. */
@@ -28,15 +26,10 @@ static const json_t *metadata_of(const json_t *object)
 	return json_object_get(object, "metadata");
 }
 
-uint64_t version_of(const json_t *object)
-{
-	return strtoull(text_at(metadata_of(object), "resourceVersion"), NULL, 10);
-}
-
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
-JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_NODES, NULL}, {ANNOTATION_LACKED, NULL},
+JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_AVOIDED, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_NODES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
-	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_RETRY, NULL}, {ANNOTATION_ACCEPT, NULL}, {LEDGER_RELEASE, NULL});
+	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_CHANGED, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
 	{"creationTimestamp", NULL}, {"managedFields", &manager_mask}, {"annotations", &annotations_mask});
 JSON_MASK(config_mask, {"metadata", &metadata_mask}, {"spec", NULL}, {"status", NULL});
@@ -44,7 +37,8 @@ JSON_MASK(managed_conditions_mask, {"f:conditions", NULL});
 JSON_MASK(managed_status_mask, {"f:status", &managed_conditions_mask});
 JSON_MASK(managed_fields_mask, {"fieldsV1", &managed_status_mask});
 JSON_MASK(cluster_metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
-	{"creationTimestamp", NULL}, {"managedFields", &managed_fields_mask}, {"annotations", &annotations_mask});
+	{"creationTimestamp", NULL}, {"managedFields", &managed_fields_mask}, {"annotations", NULL},
+	{"deletionTimestamp", NULL}, {"finalizers", NULL});
 JSON_MASK(cluster_config_mask, {"metadata", &cluster_metadata_mask}, {"spec", NULL}, {"status", NULL});
 JSON_MASK(node_metadata_mask, {"name", NULL}, {"resourceVersion", NULL}, {"labels", NULL});
 JSON_MASK(condition_mask, {"type", NULL}, {"status", NULL});
@@ -65,7 +59,9 @@ const struct json_mask *world_mask(enum source source)
 		return &multus_pods_mask;
 	if (source == SOURCE_API_SERVER)
 		return cluster_hosts_mask;
-	if (source == SOURCE_CONFIGS)
+	if (source == SOURCE_CLASSES)
+		return classes_mask;
+	if (source == SOURCE_CONFIGS || source == SOURCE_NETWORKS)
 		return &cluster_config_mask;
 	return source == SOURCE_NODES || source == SOURCE_CILIUM_NODES ? &node_mask : &config_mask;
 }
@@ -154,21 +150,6 @@ static void node_deleted(struct world *w, struct row *row)
 
 /* --- NodeConfigs -------------------------------------------------------------------------- */
 
-static void read_ranges(struct row *row, const json_t *spec)
-{
-	const json_t *address_pools = json_object_get(spec, "addressPools");
-
-	free(row->address_pools);
-	row->address_pools = address_pools ? json_canonical(address_pools) : NULL;
-	row->has_pools = json_object_get(spec, "pools") || address_pools || json_object_get(spec, "networks");
-	ip_set_fini(&row->ranges);
-	row->ranges = address_ranges_of_spec(spec);
-	row->compared = 0;
-	row->has_spaces = false;
-	JSON_FOR_EACH (pool, address_pools)
-		row->has_spaces |= address_space_of_pool(pool) != 0;
-}
-
 /* When the object was last written, on our clock. So a new operator does not wait for all nodes
  * again that never report. */
 static uint64_t written_ms(const json_t *object)
@@ -190,13 +171,15 @@ static void take_report(struct row *row, const json_t *object, uint64_t spec)
 {
 	const bool was_stale = row->status.is_stale;
 	const enum report before = row->report;
-	const bool is_only_part = row->exists && row->write.is_only_part &&
-				  (row->write.step == STEP_ADDRESSES || spec == row->write.sending);
+	const bool is_only_part = row->exists && row->write.is_only_part;
 
 	node_status_read(&row->status, object);
 	if (!is_only_part || !row->status.is_stale) {
 		free(row->message);
 		row->report = read_report(object, &row->message);
+		row->report_beside_loss = row->report == REPORT_LOST_NETWORK ? read_report_beside_loss(object) : row->report;
+		json_decref(row->lost);
+		row->lost = row->report == REPORT_LOST_NETWORK ? read_lost(object) : NULL;
 		json_decref(row->cut_off);
 		row->cut_off = read_cut_off(object);
 	}
@@ -231,25 +214,49 @@ static void share_networks(struct world *w, struct node_status *status)
 	}
 }
 
+static void read_source(struct row *row, const char *text)
+{
+	const char *slash = text ? strchr(text, '/') : NULL;
+	cleanup_free char *name = slash ? xmemdup0(text, (size_t)(slash - text)) : NULL;
+
+	row->source_name = lasting_hash_of_text(name);
+	row->source_generation = slash ? strtoll(slash + 1, NULL, 10) : 0;
+}
+
+static void read_compared_annotation(struct row *row, char **own, const char *text)
+{
+	if (str_equal(*own, text))
+		return;
+	str_replace(own, text);
+	row->compared = NULL;
+}
+
 /* Returns as world_event() does. */
 static bool object_event(struct world *w, struct row *row, const json_t *object)
 {
-	const uint64_t spec = json_hash(json_object_get(object, "spec")), rest = hash_beside_addresses(object, spec);
+	cleanup_free char *text = json_canonical(json_object_get(object, "spec"));
+	const uint64_t spec = json_hash_of_text(text), rest = hash_beside_addresses(object, spec);
+	const bool was_foreign = row->is_foreign;
 	const char *uid = text_at(metadata_of(object), "uid");
 	const bool is_news = !row->exists || !row->owner || row->rest != rest || row->write.expected != 0 ||
-			     row->write.attempts > 0;
+			     row->write.attempts > 0 || !json_has_same_keys(row->status.pods, json_at(object, "status", STATUS_PODS));
 
 	row->rest = rest;
 	take_report(row, object, spec);
 	share_networks(w, &row->status);
-	if (!row->exists || row->spec != spec)
-		read_ranges(row, json_object_get(object, "spec"));
+	if (!row->exists || row->spec != spec) {
+		free(row->text);
+		row->text = take_ptr(text);
+		row_read_spec(row, json_object_get(object, "spec"));
+	}
 	row->exists = true;
 	row->is_adopted = is_written_by_operator(object) || str_equal(find_annotation(object, ANNOTATION_ADOPTED), uid);
 	row->is_foreign = !row->is_adopted && !find_annotation(object, ANNOTATION_RANGES);
-	row->whole_ranges = services_hash(find_annotation(object, ANNOTATION_RANGES));
+	row->compared = row->is_foreign == was_foreign ? row->compared : NULL;
+	read_compared_annotation(row, &row->whole_ranges, find_annotation(object, ANNOTATION_RANGES));
+	read_compared_annotation(row, &row->last_change, find_annotation(object, ANNOTATION_CHANGED));
 	row->changed_in_boot = services_hash(find_annotation(object, ANNOTATION_BOOT));
-	row_read_source(row, find_annotation(object, ANNOTATION_SOURCE));
+	read_source(row, find_annotation(object, ANNOTATION_SOURCE));
 	row->generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
 	row->version = version_of(object);
 	if (row->version >= row->write.expected || !str_equal(row->uid, uid))
@@ -258,6 +265,7 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 	row->spec = spec;
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
 	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
+	str_replace(&row->avoided, find_annotation(object, ANNOTATION_AVOIDED));
 	row->services = services_hash(find_annotation(object, ANNOTATION_SERVICES));
 	row->nodes = services_hash(find_annotation(object, ANNOTATION_NODES));
 	return is_news;
@@ -267,106 +275,14 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 static void object_deleted(struct row *row, uint64_t version)
 {
 	row->exists = row->recreate = false;
-	row->held = 0;
+	json_decref(take_ptr(row->lost));
 	json_decref(take_ptr(row->cut_off));
-	read_ranges(row, NULL);
+	free(take_ptr(row->text));
+	free(take_ptr(row->last_change));
+	row_read_spec(row, NULL);
 	node_status_fini(&row->status);
 	if (version >= row->write.expected)
 		row->write.expected = 0;
-}
-
-/* --- ClusterConfigs ----------------------------------------------------------------------- */
-
-static void config_clear(struct config *c)
-{
-	free(c->uid);
-	free(c->created);
-	node_spec_fini(&c->spec);
-	free(c->invalid);
-	selector_fini(&c->selector);
-	json_decref(c->fields);
-	json_decref(c->guard);
-}
-
-static void config_free(struct world *w, struct config *c)
-{
-	fallback_free(w, c);
-	HASH_DELETE(hh, w->configs, c);
-	node_spec_fini(&c->good);
-	json_decref(c->last_good);
-	json_decref(c->stopped);
-	world_cancel(w, &c->write);
-	config_clear(c);
-	json_decref(c->status);
-	free(c->name);
-	free(c->hidden);
-	free(c);
-	w->replan = w->has_new_specs = true;
-}
-
-static void read_spec(struct config *c, const json_t *object)
-{
-	const json_t *spec = json_object_get(object, "spec");
-	struct err err;
-
-	config_clear(c);
-	c->uid = xstrdup(text_at(metadata_of(object), "uid"));
-	c->created = xstrdup(text_at(metadata_of(object), "creationTimestamp"));
-	node_spec_init(&c->spec, json_object_get(spec, "spec"));
-	c->fields = own_fields_of(json_object_get(spec, "spec"));
-	c->guard = own_fields_guard(json_object_get(spec, "spec"), "/spec/spec");
-	c->whole_hash = json_hash(spec);
-	c->invalid = NULL;
-	if (selector_init(&c->selector, json_object_get(spec, "nodeSelector"), &err) == 0)
-		return;
-	c->invalid = xasprintf("spec.nodeSelector.%s", err.message);
-	LOG(ERROR, FIELDS(F("config", c->name), F("err", c->invalid)),
-		"invalid node selector: the configuration applies to no node");
-}
-
-static void check_fields(struct config *c, const json_t *object, bool is_same_generation)
-{
-	cleanup_free char *before = c->hidden, *text = NULL;
-
-	c->hidden = own_fields_hidden(object, json_object_get(json_object_get(object, "spec"), "spec"), CONDITION_ROLLOUT,
-		is_same_generation ? c->fields : NULL);
-	if (c->hidden && !str_equal(c->hidden, before)) {
-		text = own_fields_explain(CLUSTER_KIND, c->name, c->hidden);
-		LOG(ERROR, NO_FIELDS, "%s. " UNTIL_FIELDS_RETURN, text);
-	} else if (before && !c->hidden) {
-		LOG(INFO, FIELDS(F("config", c->name)), "the configuration is complete again");
-	}
-}
-
-static void config_event(struct world *w, const char *name, const json_t *object)
-{
-	const int64_t generation = json_integer_value(json_object_get(metadata_of(object), "generation"));
-	struct config *c = HASH_GET(w->configs, name);
-	bool is_known;
-
-	if (!c) {
-		c = NEW(struct config, .name = xstrdup(name));
-		HASH_ADD_KEYPTR(hh, w->configs, c->name, strlen(c->name), c);
-	}
-	is_known = str_equal(c->uid, text_at(metadata_of(object), "uid"));
-	check_fields(c, object, is_known && c->generation == generation);
-	/* another spec has the same generation if the API server's data was restored from a backup */
-	if (!is_known || (!c->hidden && c->whole_hash != json_hash(json_object_get(object, "spec")))) {
-		read_spec(c, object);
-		c->spec.check = w->check_spec;
-		c->mistake = NULL;
-		w->replan = w->has_new_specs = true;
-	}
-	c->version = version_of(object);
-	if (!c->hidden || !is_known)
-		c->generation = generation;
-	fallback_read(c, object, is_known);
-	json_decref(c->status);
-	c->status = json_deep_copy(json_object_get(object, "status"));
-	c->present = json_hash(c->status);
-	c->seen = true;
-	if (c->version >= c->write.expected)
-		c->write.expected = 0;
 }
 
 /* --- watches ------------------------------------------------------------------------------ */
@@ -375,8 +291,10 @@ void world_begin(struct world *w, enum source source)
 {
 	for (struct row *row = w->rows; row; row = row->hh.next)
 		row->seen[source] = false;
-	for (struct config *c = w->configs; source == SOURCE_CONFIGS && c; c = c->hh.next)
-		c->seen = false;
+	if (source == SOURCE_CONFIGS || source == SOURCE_NETWORKS)
+		configs_begin(w, source);
+	if (source == SOURCE_CLASSES)
+		classes_begin(w);
 	w->ledger.seen &= source != SOURCE_LEDGER;
 	w->hosts.has_slice &= source != SOURCE_API_SERVER;
 	if (source == SOURCE_SERVICES)
@@ -394,6 +312,7 @@ static void row_deleted(struct world *w, struct row *row, enum source source, ui
 		read_labels(w, row, source, NULL);
 	else
 		object_deleted(row, version);
+	w->replan |= row->is_kept;
 	row_drop_if_unused(w, row);
 }
 
@@ -416,11 +335,12 @@ bool world_event(struct world *w, enum source source, enum kube_event event, con
 		cluster_hosts_read_slice(&w->hosts, event == KUBE_DELETED ? NULL : object);
 		return true;
 	}
-	if (source == SOURCE_CONFIGS) {
-		if (event != KUBE_DELETED)
-			config_event(w, name, object);
-		else if (HASH_GET(w->configs, name))
-			config_free(w, HASH_GET(w->configs, name));
+	if (source == SOURCE_CONFIGS || source == SOURCE_NETWORKS) {
+		configs_event(w, source, event, object);
+		return true;
+	}
+	if (source == SOURCE_CLASSES) {
+		classes_event(w, event, object);
 		return true;
 	}
 	row = world_row(w, name);
@@ -459,23 +379,26 @@ void world_synced(struct world *w, enum source source, const char *resource_vers
 		world_ledger_synced(w, version);
 		return;
 	}
-	for (struct config *c = skip_fallbacks(w->configs), *next; c; c = next) {
-		next = skip_fallbacks(c->hh.next);
-		if (source == SOURCE_CONFIGS && !c->seen)
-			config_free(w, c);
+	if (source == SOURCE_CONFIGS || source == SOURCE_NETWORKS) {
+		configs_synced(w, source);
+		return;
+	}
+	if (source == SOURCE_CLASSES) {
+		classes_synced(w);
+		return;
 	}
 	FOR_EACH_NODE (row, w)
 		if (source == SOURCE_OBJECTS && row->is_unstorable) /* a change of the CRD causes a new list */
 			row->write.not_before_ms = row->write.attempts = 0;
 	HASH_FOR_EACH (struct row, row, w->rows)
-		if (source != SOURCE_CONFIGS && !row->seen[source])
+		if (!row->seen[source])
 			row_deleted(w, row, source, version);
 }
 
 bool world_is_synced(const struct world *w)
 {
 	return w->synced[SOURCE_NODES] && w->synced[SOURCE_CONFIGS] && w->synced[SOURCE_OBJECTS] &&
-	       w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_CILIUM_NODES]) &&
+	       w->synced[SOURCE_NETWORKS] && w->synced[SOURCE_SERVICES] && (!w->has_cilium || w->synced[SOURCE_CILIUM_NODES]) &&
 	       (!w->multus_pods.is_watched || w->synced[SOURCE_PODS]);
 }
 
@@ -518,30 +441,10 @@ const char *row_absence(const struct row *row)
 
 bool row_lacks_annotation(const struct row *row)
 {
-	if (row->lacks_services || row->lacks_nodes || !str_equal(row->shortages, row->wanted_shortages))
+	if (row->lacks_services || row->lacks_nodes || row->lacks_ranges || !str_equal(row->shortages, row->wanted_shortages) ||
+		!str_equal(row->avoided, row->wanted_avoided))
 		return true;
-	if (!row_is_current(row))
-		return !row->is_adopted && !row->is_foreign;
-	return !row->is_adopted || row->whole_ranges != row->variant->annotation_hash;
-}
-
-bool row_needs_part(const struct row *row)
-{
-	return row->new_pools && !row_is_current(row) &&
-	       !(row->write.sent == row->new_pools && row->write.stored == row->spec);
-}
-
-const struct row *row_first_by_name(const struct row *so_far, const struct row *row)
-{
-	return so_far && strcmp(so_far->name, row->name) < 0 ? so_far : row;
-}
-
-void world_cancel(struct world *w, struct write *write)
-{
-	if (!write->call)
-		return;
-	kube_cancel(take_ptr(write->call));
-	w->n_writes--;
+	return !row->is_adopted && (!row->is_foreign || row_is_current(row));
 }
 
 void world_fini(struct world *w)
@@ -558,8 +461,9 @@ void world_fini(struct world *w)
 	multus_pods_fini(&w->multus_pods);
 	cluster_hosts_fini(&w->hosts);
 	ip_set_fini(&w->reserved);
-	while (w->configs) /* a fallback comes after its ClusterConfig */
-		config_free(w, w->configs);
+	ip_set_fini(&w->of_stateful_sets);
+	configs_fini(w);
+	classes_fini(w);
 	HASH_FOR_EACH (struct row, row, w->rows) {
 		world_cancel(w, &row->write);
 		HASH_DELETE(hh, w->rows, row);

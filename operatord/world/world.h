@@ -3,10 +3,10 @@
 
 /*
  * What the API server has, as its watches report it: nodes, their NodeConfigs, the
- * ClusterConfigs, the ledger of addresses, and the addresses of Services.
+ * ClusterConfigs and Networks, the DeviceClasses, the ledger of addresses, and the addresses of Services.
  *
- * There is one row for each name that a node, a NodeConfig or the ledger has. The content of a NodeConfig
- * is only compared, so the row keeps its hash and its address pools. Only watches change what is known; an answer to
+ * There is one row for each name that a node, a NodeConfig or the ledger has. It keeps the spec
+ * of the NodeConfig as a text, and compares it by hashes. Only watches change what is known; an answer to
  * a write of ours does not, so there are no two views that could differ.
  */
 
@@ -14,22 +14,23 @@
 #include <stdint.h>
 
 #include "common/base/hash.h"
+#include "common/kube/documents/json_hash.h"
 #include "common/kube/kube.h"
 #include "common/kube/objects/node_config.h"
+#include "operatord/world/classes.h"
 #include "operatord/world/cluster_hosts.h"
 #include "operatord/world/ledger.h"
-#include "operatord/world/node_spec.h"
 #include "operatord/world/report.h"
 #include "operatord/world/multus_pods.h"
 #include "operatord/world/services.h"
+#include "operatord/world/unit.h"
+#include "operatord/world/variant.h"
 
 #define CILIUM_VERSION "cilium.io/v2alpha1"
 #define NODE_KIND      "CiliumNetworkDriverNodeConfig"
 #define CLUSTER_KIND   "CiliumNetworkDriverClusterConfig"
 #define NODE_CONFIGS   "ciliumnetworkdrivernodeconfigs"
 #define CLUSTER_CONFIGS "ciliumnetworkdriverclusterconfigs"
-
-#define CHANGE_ID_SIZE sizeof("c01234567")
 
 #define UNTIL_FIELDS_RETURN "Until the fields are back, the operator changes nothing, and no node gets more addresses"
 
@@ -42,39 +43,52 @@ enum source {
 	SOURCE_SERVICES,
 	SOURCE_API_SERVER, /* its EndpointSlice, once a ClusterConfig leaves nodesViaEth0 on */
 	SOURCE_PODS,       /* with --multus-pods */
+	SOURCE_NETWORKS,
+	SOURCE_CLASSES,
 	SOURCES
-};
-
-enum step {
-	STEP_NONE,
-	STEP_CREATE,
-	STEP_REPLACE,
-	STEP_DELETE,
-	STEP_WITHDRAW, /* removes the pools of a NodeConfig, which stays for its node's reports */
-	STEP_ADDRESSES, /* updates the part and the annotations, and leaves the rest of the spec as it is */
-};
-
-/* The writes of one object; writer.c. */
-struct write {
-	struct writer *writer;
-	struct kube_call *call; /* NULL: none is under way */
-	unsigned attempts;      /* failures in a row */
-	uint64_t not_before_ms;
-	uint64_t expected; /* version of our last write, which the watch has not reported yet; 0: none */
-	/* Hashes of what we sent, and of what the server made of it if that is not the same: it
-	 * may have another definition of the kind. Then we do not write it again and again. */
-	uint64_t sent, stored;
-	/* of the call: */
-	uint64_t sending; /* hash */
-	enum step step;
-	bool is_foreign, is_repair;
-	bool is_only_part; /* the node's last report stays valid */
 };
 
 /* Hashes of what a division reads of one node. */
 struct division_facts {
 	uint64_t standing; /* its state, and the supplies that it draws from: these concern all networks */
 	uint64_t needs;    /* the rest */
+};
+
+/* An entry of the lists networks and addressPools in a NodeConfig; cells.c. */
+struct item {
+	uint64_t name, hash, settings;
+	bool is_pool;
+};
+
+/* Which revision of a unit is a node's target. */
+enum level : uint8_t {
+	LEVEL_WANTED,
+	LEVEL_FALLBACK,
+	LEVEL_NOTHING, /* no revision fits the node's other units */
+};
+
+/* One unit on one node. */
+struct cell {
+	uint64_t unit_id;
+
+	/* targets.c */
+	enum level level;
+	bool is_back; /* the node is to get the fallback */
+
+	/* cells.c */
+	bool has_target;     /* the NodeConfig has it, with whatever part */
+	bool is_current;     /* with the node's part, or what the server makes of that */
+	bool needs_repair;   /* it has had the target, and another client has changed it */
+	bool is_last_change; /* ANNOTATION_CHANGED has the unit */
+	uint64_t present, settings; /* what the NodeConfig has of the unit: with its part, and without */
+	uint64_t wanted, inputs;    /* slot_hash() of the target, and a hash of what that depends on */
+	uint64_t held, sent; /* identify the target that the NodeConfig has had, and that was written last */
+	bool is_sent;        /* the last write has changed the unit */
+
+	/* rollout.h */
+	bool is_set_back;    /* the wanted revision has failed here, and must go */
+	bool is_taken;       /* the next write brings the target */
+	bool is_next_change; /* and puts the unit into ANNOTATION_CHANGED */
 };
 
 struct row {
@@ -99,7 +113,9 @@ struct row {
 	bool has_spaces;      /* one of its address pools has an addressSpace */
 	bool has_annotations;
 	enum report report;
-	json_t *cut_off; /* read_cut_off() of that report */
+	enum report report_beside_loss; /* the same, if the networks that it has lost do not count */
+	json_t *lost;    /* read_lost() of that report */
+	json_t *cut_off; /* read_cut_off() */
 	char *uid;
 	uint64_t version, spec; /* spec: its hash */
 	uint64_t rest;          /* hash of all but its addresses in use */
@@ -108,13 +124,20 @@ struct row {
 	uint64_t unanswered_ms; /* since when its status is stale */
 	int64_t generation;
 	struct ip_set ranges; /* of its address pools */
-	char *address_pools;  /* that member of its spec, as JSON; NULL if it has none */
+	char *text;           /* its spec, as JSON */
+	uint64_t base_hash;   /* of its spec without the items */
+	struct {
+		struct item *v;
+		size_t n;
+	} items;
+	char *whole_ranges, *last_change; /* its ANNOTATION_RANGES and ANNOTATION_CHANGED, or NULL */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
+	char *avoided, *wanted_avoided; /* its ANNOTATION_AVOIDED, and what that should be; or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
 	uint64_t nodes;       /* the same of its ANNOTATION_NODES */
 	uint64_t source_name; /* hash of the name in ANNOTATION_SOURCE */
 	int64_t source_generation;
-	uint64_t whole_ranges, changed_in_boot; /* the same of ANNOTATION_RANGES and ANNOTATION_BOOT */
+	uint64_t changed_in_boot; /* services_hash() of its ANNOTATION_BOOT */
 	struct node_status status;
 
 	struct holding holding; /* by the ledger */
@@ -126,14 +149,14 @@ struct row {
 	struct row *prev_touched, *next_touched; /* prev_touched NULL: it is not touched */
 
 	/* decisions */
-	struct config *owner; /* NULL: no configuration has the node; it may be a fallback */
-	const struct variant *variant; /* of the owner's spec; NULL without an owner */
+	struct config *owner; /* NULL: no configuration has the node, and the next members are NULL */
+	struct variant *variant;       /* its target */
+	struct variant *wanted, *good; /* those of the wanted and of the last good revisions */
+	struct cell *cells;            /* one for each slot of the variants */
+	size_t n_cells;
+	const struct variant *compared; /* for which the cells are valid; NULL: none */
 	struct row *next_of_owner, *next_of_supply;
-	uint64_t new_pools;   /* hash of row_new_address_pools() while it lacks the spec; 0: they are up to date */
 	char *wanted_shortages;
-	uint64_t compared;    /* hash of the variant that wanted and has_spec are valid for; 0: none */
-	uint64_t wanted;      /* hash of that spec with the node's part */
-	uint64_t held;        /* hash of the variant if the NodeConfig was seen to have it; 0: not */
 	struct division_facts facts; /* at the last division */
 	struct holding draft; /* what the ledger should have */
 	/* Strays are addresses that were retired only because the node reported them in use. The ledger
@@ -141,11 +164,12 @@ struct row {
 	struct ip_set strays;
 	struct ip_set draft_strays; /* those that the draft adds */
 	bool is_off;          /* an administrator has declared that no pod of the node has an address */
-	bool is_set_back;     /* it must return to the last good spec: see rollout.h */
 	bool is_silent;       /* it has not answered the last change of its NodeConfig for a minute */
 	bool lacks_services;  /* its ANNOTATION_SERVICES is not up to date */
 	bool lacks_nodes;     /* nor its ANNOTATION_NODES */
-	bool has_spec;        /* the NodeConfig has that spec, with whatever part */
+	bool lacks_ranges;    /* nor its ANNOTATION_RANGES */
+	bool lacks_part;      /* nor its address pools */
+	bool has_spec;        /* each cell has its target */
 	bool is_kept;         /* it has the spec of a configuration whose selector has become invalid */
 	bool has_draft;       /* that differs from its holding */
 	bool is_due;          /* the next division makes its draft anew */
@@ -155,53 +179,58 @@ struct row {
 	struct write write;
 };
 
+struct indexes {
+	size_t *v;
+	size_t n;
+};
+
+/* A ClusterConfig or a Network. */
 struct config {
 	UT_hash_handle hh; /* by name */
+	bool is_network;
 	char *name, *uid, *created;
+	char *title; /* in metrics: the name, after "Network/" for a Network */
 	uint64_t version;
 	int64_t generation;
-	struct node_spec spec; /* of the nodes */
 	uint64_t whole_hash; /* of its own spec, the selector included */
+	json_t *annotations, *finalizers;
+	bool is_deleted; /* a Network that waits for its finalizers */
+	json_t *status;  /* NULL: none */
+	uint64_t present; /* its hash */
+	bool seen;
+
+	struct units own; /* first the base, unless it is a Network */
+	bool has_new_units;
+	int64_t good_generation; /* at which a unit was last proven */
+	uint64_t n_remembered;   /* grows whenever what a unit remembers changes */
+
+	/* only of a ClusterConfig */
+	char *text; /* the spec of its nodes, as JSON */
 	struct selector selector;
 	char *invalid;  /* what is wrong with the selector; NULL: nothing */
-	json_t *status; /* NULL: none */
-	uint64_t present; /* its hash */
 	json_t *fields, *guard; /* own_fields_of() the spec, and own_fields_guard() */
 	char *hidden;           /* the names of the fields that the server hides, or NULL */
 	uint64_t told; /* identifies the last Event about hidden or unstorable fields; 0: nothing */
-	bool seen;
-
-	/* fallback.h */
-	struct config *origin;   /* of a fallback: its ClusterConfig; otherwise NULL */
-	struct config *fallback; /* NULL unless the rollout is stopped, and an earlier one was complete */
-	json_t *last_good, *stopped; /* these members of the status as they should be, or NULL */
-	struct node_spec good;   /* the spec in last_good, while it is not the present one; otherwise its text is NULL */
-	uint64_t attempt;        /* a stable hash of the spec and of ANNOTATION_RETRY */
-	char change_id[CHANGE_ID_SIZE]; /* identifies the step from the last good spec to this one */
-	bool is_accepted;        /* ANNOTATION_ACCEPT has that ID */
-	const char *mistake;     /* that of the variant of one of its nodes, or NULL */
-
-	/* decisions: a node that an older configuration has, by which this one is conflicting,
-	 * or NULL */
+	struct units all;      /* that its nodes get: one for each slot */
+	struct variants variants;
+	struct indexes stopped, active; /* the slots with unit_has_fallback(), and with is_active */
+	/* a node that an older configuration has, by which this one is conflicting, or NULL */
 	const struct row *contested;
-	struct row *rows; /* that it has, by next_of_owner */
-	struct tally {
-		size_t selected; /* nodes that it has */
-		size_t updated;  /* those whose NodeConfig has the spec */
-		size_t applied, refused, silent; /* of these */
-		size_t working;  /* those with report_is_success() */
-		size_t busy;     /* nodes that may be without devices because of a change */
-		size_t down, down_behind; /* nodes that are not Ready, and those of them without the spec */
-	} tally;
-	const struct row *obstacle; /* a node that keeps the others from getting the spec; NULL: none */
-	const struct row *cut_off;  /* the first node by name whose pods the spec may have cut off, or NULL */
+	struct row *rows;   /* that it has, by next_of_owner */
+	struct tally tally; /* a node counts as updated if it has all of the own units */
 	const struct row *unstorable; /* the first node by name with is_unstorable, or NULL */
-	const struct row *awaited;  /* the first busy node by name, or NULL */
-	const struct row *degraded; /* the same for REPORT_LACKS_AS_BEFORE */
+
+	/* writes/status_writer.c */
 	uint64_t counts_ms; /* before this time the status is not written for its counts alone */
+	uint64_t n_stored;  /* n_remembered when the status was last made */
 	uint64_t judged; /* hash of the facts for which the status was last made */
 	uint64_t wanted; /* hash of that status */
 	struct write write;
+};
+
+struct configs {
+	struct config **v;
+	size_t n;
 };
 
 /* A page of the ledger. No watch reports it: the head says when it has changed. */
@@ -256,30 +285,44 @@ struct world {
 	bool has_cilium; /* CiliumNodes are watched */
 	spec_check_fn *check_spec; /* may be NULL */
 	struct row *rows;
-	struct config *configs;
+	struct config *configs, *networks_by_name;
+	struct config *implicit; /* gives the Networks to the nodes that no ClusterConfig selects */
+	const char *driver;      /* its driverName; NULL: the default */
+	struct classes classes;
+
+	/* valid from a plan until the next event that sets has_new_specs */
+	struct configs owners;  /* the ClusterConfigs, and the implicit one */
+	struct configs objects; /* the ClusterConfigs, and the Networks by their age */
+	struct units units;     /* that are served */
+	struct supplies supplies;
+	struct ip_set of_stateful_sets; /* the reserved ranges of all pieces that nodes may get */
+	uint64_t served_pieces;         /* a hash of the list of these pieces */
+
 	bool synced[SOURCES]; /* its list was complete once */
 	bool replan;          /* owners are to be determined again */
-	bool has_new_specs;   /* a ClusterConfig was changed or deleted since the last plan */
+	bool has_new_specs;   /* a revision or the list of units has changed since the last plan */
+	bool has_new_proofs;  /* a last good revision has, which no node gets */
 	size_t n_writes;      /* that are under way */
 };
 
 #define FOR_EACH_NODE(row, w) for (struct row *row = (w)->rows; row; row = row->hh.next)
-/* Leaves out the fallbacks, which are no objects of the API server. */
-#define FOR_EACH_CLUSTER_CONFIG(c, w) for (struct config *c = skip_fallbacks((w)->configs); c; c = skip_fallbacks(c->hh.next))
+#define FOR_EACH_CONFIG(c, list) FOR_EACH_POINTER (struct config, c, list)
+/* The nodes that may get this unit, as of the last whole division. */
+#define FOR_EACH_NODE_OF(row, w, u) \
+	for (struct row *row = node_of_unit(w, u, NULL); row; row = node_of_unit(w, u, row))
 
-static inline struct config *skip_fallbacks(struct config *c)
+static inline struct row *node_of_unit(const struct world *w, const struct unit *u, const struct row *after)
 {
-	while (c && c->origin)
-		c = c->hh.next;
-	return c;
+	struct row *row;
+
+	if (!u->config->is_network)
+		return after ? after->next_of_owner : u->config->rows;
+	for (row = after ? after->hh.next : w->rows; row && !row->owner;)
+		row = row->hh.next;
+	return row;
 }
 
-/* The ClusterConfig that selects the node, or NULL. */
-static inline struct config *row_cluster_config(const struct row *row)
-{
-	return row->owner && row->owner->origin ? row->owner->origin : row->owner;
-}
-
+const char *world_driver(const struct world *w);
 /* The server may have done it all the same. */
 void world_cancel(struct world *w, struct write *write);
 void world_fini(struct world *w);
@@ -339,20 +382,14 @@ void world_drop_unused(struct world *w);
 
 /* Whether an annotation of the NodeConfig must be written. */
 bool row_lacks_annotation(const struct row *row);
-/* Whether the NodeConfig has this spec, with whatever part. */
-bool row_has_variant(const struct row *row, const struct variant *v);
-/* Whether the NodeConfig has the spec of its owner, or what the server makes of it. */
+/* Whether the NodeConfig has all targets, and the node's part. */
 bool row_is_current(const struct row *row);
-/* The address pools of its NodeConfig with the node's present part, owned by the caller; NULL if they have it. */
-json_t *row_new_address_pools(const struct row *row);
 /* Why the node cannot give up addresses, such as "is not Ready"; NULL if it is alive. */
 const char *row_absence(const struct row *row);
 /* Whether no ClusterConfig selects the node any more, and the node has not confirmed the removal of its pools. */
 bool row_has_unconfirmed_withdrawal(const struct row *row);
 /* Whether the node may be well, but another CRD keeps it from reporting. */
 bool row_is_muted(const struct row *row);
-/* Whether a NodeConfig with an older spec lacks the node's present part. */
-bool row_needs_part(const struct row *row);
 /* Chooses the node that a message names, in the same way in every operator. so_far may be NULL. */
 const struct row *row_first_by_name(const struct row *so_far, const struct row *row);
 uint64_t version_of(const json_t *object); /* metadata.resourceVersion, which increases; 0: it has none */

@@ -17,7 +17,7 @@ static bool set_holding(struct world *w, struct row *row, struct holding *holdin
 	const bool is_new = !holding_equal(&row->holding, holding);
 
 	if (!ip_set_equal(&row->holding.part, &holding->part))
-		row->compared = 0;
+		row->compared = nullptr;
 	holding_fini(&row->holding);
 	row->holding = *holding;
 	ip_set_share_if_equal(&row->holding.part, &row->draft.part);
@@ -215,5 +215,5 @@ const char *world_ledger_problem(const struct world *w)
 bool row_waits_for_ledger(const struct world *w, const struct row *row)
 {
 	return row->has_draft ||
-	       (!w->ledger.is_usable && row->owner && row->owner->spec.n_supplies > 0);
+	       (!w->ledger.is_usable && row->owner && row->variant->supplies.n > 0);
 }

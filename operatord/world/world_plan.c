@@ -1,25 +1,49 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds the spec that each node should have, and compares its NodeConfig with that. */
+/* Finds the configuration of each node, and the annotations that its NodeConfig should have. */
 #include "operatord/world/world.h"
 
-#include "common/kube/objects/address_parts.h"
-#include "operatord/world/fallback.h"
+#include "operatord/world/avoidance.h"
 #include "operatord/world/plan.h"
+#include "operatord/world/targets.h"
+#include "operatord/world/units.h"
 
 #define SILENT_MS 60000
 
 /* --- owners ------------------------------------------------------------------------------- */
 
-/* A node that is off loses its NodeConfig, and with that its ranges and its report of addresses in use. */
-static void set_owner(struct row *row, struct config *c)
+/* A configuration whose selector has become invalid keeps the nodes that have its spec. */
+static bool is_kept(const struct world *w, const struct row *row)
 {
-	row->owner =
-		c && row->is_off && (c->spec.n_supplies > 0 || !holding_is_empty(&row->holding))
-			? NULL
-			: c;
-	row->variant = row->owner ? node_spec_variant(&row->owner->spec, &row->labels) : NULL;
-	if (row->owner && !row->owner->mistake)
-		row->owner->mistake = row->variant->mistake;
+	for (struct config *c = w->configs; row->exists && !row->is_off && c; c = c->hh.next)
+		if (c->invalid &&
+			(row->is_foreign ? str_equal(row->text, c->text)
+					 : row->source_name == lasting_hash_of_text(c->name)))
+			return true;
+	return false;
+}
+
+/* c is the ClusterConfig that selects the node, or NULL. A node that is off loses its NodeConfig, and with that its ranges and
+ * its report of addresses in use. */
+static void set_owner(struct world *w, struct row *row, struct config *c)
+{
+	const bool was_kept = row->is_kept;
+	const struct config *before = row->owner;
+
+	row->is_kept = !c && row->is_node && is_kept(w, row);
+	if (!c && row->is_node && !row->is_kept &&
+		config_has_networks(w->implicit, &row->labels))
+		c = w->implicit;
+	row->owner = c && row->is_off &&
+				     (config_has_supplies(c, &row->labels) ||
+					     !holding_is_empty(&row->holding))
+			     ? NULL
+			     : c;
+	row->has_spec &= row->owner != NULL;
+	w->divided.is_current &= row->owner == before;
+	if (row->owner != before || w->has_new_specs || w->has_new_proofs)
+		row->compared = NULL;
+	if (row->is_kept != was_kept)
+		world_touch(w, row);
 }
 
 static void find_owners(struct world *w)
@@ -33,15 +57,14 @@ static void find_owners(struct world *w)
 	size_t n_nodes = 0, n_configs = 0;
 
 	for (struct row *row = w->rows; row; row = row->hh.next) {
-		set_owner(row, NULL);
 		if (row->is_node) {
 			rows[n_nodes] = row;
 			nodes[n_nodes++].labels = &row->labels;
+		} else {
+			set_owner(w, row, NULL);
 		}
 	}
-	FOR_EACH_CLUSTER_CONFIG(c, w)
-	{
-		c->mistake = NULL;
+	HASH_FOR_EACH (struct config, c, w->configs) {
 		owners[n_configs] = c;
 		configs[n_configs++] = (struct plan_config){.created = c->created,
 			.name = c->name,
@@ -49,23 +72,11 @@ static void find_owners(struct world *w)
 	}
 	plan_owners(nodes, n_nodes, configs, n_configs);
 	for (size_t i = 0; i < n_nodes; i++)
-		if (nodes[i].owner != PLAN_NONE)
-			set_owner(rows[i], owners[nodes[i].owner]);
+		set_owner(w, rows[i],
+			nodes[i].owner == PLAN_NONE ? NULL : owners[nodes[i].owner]);
 	for (size_t i = 0; i < n_configs; i++)
 		owners[i]->contested =
 			configs[i].contested == PLAN_NONE ? NULL : rows[configs[i].contested];
-}
-
-static void share_fixed_addresses(struct world *w)
-{
-	cleanup_ip_set struct ip_set fixed = {};
-
-	for (const struct config *c = w->configs; c; c = c->hh.next)
-		ip_set_add(&fixed, &c->spec.fixed);
-	for (struct config *c = w->configs; c; c = c->hh.next)
-		node_spec_set_fixed(&c->spec, &fixed);
-	for (struct row *row = w->rows; row; row = row->hh.next)
-		row->compared = 0;
 }
 
 /* Whether the node's addresses may be freed without its report. That needs the taint out-of-service, or the annotation
@@ -78,86 +89,41 @@ static bool is_declared_off(const struct world *w, const struct row *row)
 			       row_has_unconfirmed_withdrawal(row)));
 }
 
-/* --- NodeConfigs -------------------------------------------------------------------------- */
-
-/* Moves a node between its ClusterConfig and the fallback of that. */
-static void choose_spec(struct world *w, struct row *row)
+static void update_targets(struct world *w)
 {
-	struct config *c = row_cluster_config(row), *owner;
-	const struct variant *wanted;
-	bool has_it;
+	bool is_new;
 
-	row->is_set_back &= c && c->fallback;
-	if (!c || !c->fallback)
-		return;
-	wanted = node_spec_variant(&c->spec, &row->labels);
-	has_it = row->compared == wanted->hash ? row->has_spec || row_is_current(row)
-					       : row_has_variant(row, wanted);
-	owner = fallback_takes(c, row, wanted, has_it) ? c->fallback : c;
-	if (owner == row->owner)
-		return;
-	set_owner(row, owner);
-	w->divided.is_current = false;
-}
-
-static void update_owners(struct world *w)
-{
+	units_update(w);
+	is_new = w->replan || w->has_new_specs || w->has_new_proofs;
 	if (w->replan || w->has_new_specs || w->services.is_outdated)
 		w->divided.is_current = false;
-	if (w->has_new_specs)
-		share_fixed_addresses(w);
-	if (w->replan || w->has_new_specs)
+	if (is_new)
 		find_owners(w);
-	w->replan = w->has_new_specs = false;
+	targets_update(w, is_new);
+	classes_update(w);
+	w->replan = w->has_new_specs = w->has_new_proofs = false;
 }
 
-/* A configuration whose selector became invalid keeps the nodes that have its spec. */
-static bool is_kept(const struct world *w, const struct row *row)
-{
-	for (struct config *c = w->configs; row->is_node && !row->is_off && c; c = c->hh.next)
-		if (c->invalid &&
-			row_has_variant(row, node_spec_variant(&c->spec, &row->labels)))
-			return true;
-	return false;
-}
-
-json_t *row_new_address_pools(const struct row *row)
-{
-	json_auto_t *present = NULL, *wanted = NULL;
-
-	if (!row->address_pools || row->is_foreign)
-		return NULL;
-	present = json_loads(row->address_pools, 0, NULL);
-	wanted = variant_render(row->variant, &row->holding.part);
-	return address_pools_with_parts(present, json_object_get(wanted, "addressPools"));
-}
-
-static void compare_spec(struct row *row)
-{
-	json_auto_t *pools = NULL;
-
-	ip_set_share_if_equal(&row->ranges, &row->holding.part);
-	row->compared = row->variant->hash;
-	row->wanted = variant_hash(row->variant, &row->holding.part);
-	row->has_spec =
-		(row->exists && row->spec == row->wanted) || row_has_variant(row, row->variant);
-	pools = row->has_spec ? NULL : row_new_address_pools(row);
-	row->new_pools = json_hash(pools);
-}
+/* --- annotations -------------------------------------------------------------------------- */
 
 bool world_awaits_endpoints(const struct world *w)
 {
 	return w->hosts.is_wanted && !w->synced[SOURCE_API_SERVER];
 }
 
+static const struct piece *base_of(const struct row *row)
+{
+	return row->owner ? row->variant->slots[0].piece : NULL;
+}
+
 static bool has_nodes_with_services(const struct row *row)
 {
-	return row->owner && row->owner->spec.is_also_for_rdma;
+	return base_of(row) && base_of(row)->is_also_for_rdma;
 }
 
 static bool has_nodes_alone(const struct row *row)
 {
-	return row->owner && row->owner->spec.nodes_via_eth0 && !has_nodes_with_services(row);
+	return base_of(row) && base_of(row)->nodes_via_eth0 && !has_nodes_with_services(row);
 }
 
 const char *row_wanted_services(const struct world *w, const struct row *row)
@@ -178,8 +144,8 @@ static uint64_t annotate_hosts(struct world *w, uint64_t now)
 	uint64_t next;
 
 	w->hosts.is_wanted = false;
-	for (const struct config *c = w->configs; c; c = c->hh.next)
-		w->hosts.is_wanted |= c->spec.nodes_via_eth0;
+	FOR_EACH_NODE (row, w)
+		w->hosts.is_wanted |= base_of(row) && base_of(row)->nodes_via_eth0;
 	if (!w->hosts.is_wanted || world_awaits_endpoints(w))
 		return UINT64_MAX;
 	FOR_EACH_NODE (row, w)
@@ -233,23 +199,11 @@ uint64_t world_plan(struct world *w)
 			world_touch(w, row);
 		row->is_silent = is_silent;
 	}
-	update_owners(w); /* which finds the mistakes */
-	fallbacks_update(w);
-	update_owners(w);
-	FOR_EACH_NODE (row, w)
-		choose_spec(w, row);
+	update_targets(w);
+	avoidance_plan(w);
 	next = compare_services(w, now);
-	for (struct row *row = w->rows; row; row = row->hh.next) {
-		const bool was_kept = row->is_kept,
-			   must_compare = row->variant && row->compared != row->variant->hash;
-
-		row->is_kept = !row->owner && is_kept(w, row);
-		if (must_compare)
-			compare_spec(row);
-		if (must_compare || row->is_kept != was_kept)
-			world_touch(w, row);
+	FOR_EACH_NODE (row, w)
 		if (row->status.is_stale && !row->is_silent)
 			next = MIN(next, row->unanswered_ms + SILENT_MS);
-	}
 	return next;
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The table of rows, and the queue of those that the division must look at. */
+/* The table of rows, the queue of those that the division must look at, and what all files of the world use. */
 #include <assert.h>
 #include <string.h>
 #include <utlist.h>
 
+#include "common/record/json_member.h"
 #include "operatord/world/world.h"
+#include "statd/config/networks.h"
 
 struct row *world_row(struct world *w, const char *name)
 {
@@ -49,12 +51,19 @@ void row_free(struct row *row)
 	free(row->name);
 	free(row->uid);
 	free(row->message);
+	json_decref(row->lost);
 	json_decref(row->cut_off);
 	ip_set_fini(&row->node_addresses);
 	ip_set_fini(&row->ranges);
 	node_status_fini(&row->status);
-	free(row->address_pools);
+	free(row->text);
+	free(row->items.v);
+	free(row->whole_ranges);
+	free(row->last_change);
+	free(row->cells);
 	free(row->shortages);
+	free(row->avoided);
+	free(row->wanted_avoided);
 	free(row->wanted_shortages);
 	holding_fini(&row->holding);
 	holding_fini(&row->draft);
@@ -75,16 +84,31 @@ void row_drop_if_unused(struct world *w, struct row *row)
 	row_free(row);
 }
 
-/* Cilium's operator copies the spec unchanged, with the whole ranges. */
-bool row_has_variant(const struct row *row, const struct variant *v)
-{
-	return row->exists &&
-	       (row->spec == v->hash || row->spec == variant_hash(v, &row->ranges));
-}
-
 bool row_is_current(const struct row *row)
 {
-	return row->exists &&
-	       (row->spec == row->wanted ||
-		       (row->write.sent == row->wanted && row->write.stored == row->spec));
+	return row->owner && row->has_spec && !row->lacks_part;
+}
+
+const char *world_driver(const struct world *w)
+{
+	return w->driver ? w->driver : CONFIG_DEFAULT_DRIVER;
+}
+
+const struct row *row_first_by_name(const struct row *so_far, const struct row *row)
+{
+	return so_far && strcmp(so_far->name, row->name) < 0 ? so_far : row;
+}
+
+void world_cancel(struct world *w, struct write *write)
+{
+	if (!write->call)
+		return;
+	kube_cancel(take_ptr(write->call));
+	w->n_writes--;
+}
+
+uint64_t version_of(const json_t *object)
+{
+	return strtoull(
+		text_at(json_object_get(object, "metadata"), "resourceVersion"), NULL, 10);
 }

@@ -7,46 +7,14 @@
 #include "common/base/log.h"
 #include "common/base/util.h"
 #include "common/kube/kube_event.h"
-#include "common/kube/objects/own_fields.h"
+#include "operatord/world/cells.h"
+#include "operatord/writes/class_writer.h"
 #include "operatord/writes/ledger_calls.h"
-#include "operatord/status/rollout.h"
-#include "operatord/status/status.h"
-#include "operatord/world/fallback.h"
+#include "operatord/writes/status_writer.h"
 
-#define MAX_WRITES 16   /* at once */
-#define COUNTS_PACE_MS 5000 /* for the counts of networks, which change with every pod */
-#define COUNTS_IDLE_FACTOR 200 /* recounting takes at most 1/200 of the time */
 #define MAX_EVENTS 20   /* in five minutes */
 /* The server refuses a field that its CRD lacks. Otherwise a node would get its pools without their filters. */
 #define STRICT MANAGED "&fieldValidation=Strict"
-
-/* --- failures ----------------------------------------------------------------------------- */
-
-static void failed(struct writer *w, struct write *write, const char *name,
-	const struct kube_error *error)
-{
-	cleanup_free char *message = xasprintf("cannot write %s; retrying", name);
-	const uint64_t now = now_ms();
-
-	/* an object that has changed or is gone: the watch reports it */
-	if (error->status != 409 && error->status != 404)
-		kube_log_retry(w->kube, error, message);
-	if (!write_failure_is_general(error))
-		write->not_before_ms = now + kube_backoff_ms(write->attempts++,
-			error->retry_after_ms);
-	else if (now >= w->not_before_ms) /* else it is one of several that failed together */
-		w->not_before_ms = now + kube_backoff_ms(w->attempts++, error->retry_after_ms);
-}
-
-/* After a write: known is the version that the watch has reported. */
-static void expect(struct write *write, const json_t *answer, const char *part, uint64_t known)
-{
-	const uint64_t version = version_of(answer);
-
-	write->expected = version > known ? version : 0;
-	write->sent = write->sending;
-	write->stored = json_hash(json_object_get(answer, part));
-}
 
 /* --- what was not made by us -------------------------------------------------------------- */
 
@@ -104,6 +72,17 @@ static bool is_unknown_field(const struct kube_error *error)
 	       (strstr(error->err.message, "unknown field") || strstr(error->err.message, "patch: Invalid value"));
 }
 
+/* If the server has added defaults, the cells are compared with what it has stored. */
+static void expect_spec(struct row *row, const json_t *answer)
+{
+	write_expect(&row->write, answer, json_hash(json_object_get(answer, "spec")), row->exists ? row->version : 0);
+	if (row->write.stored != row->write.sent || row->lacks_part)
+		row->compared = nullptr;
+}
+
+JSON_MASK(version_mask, {"resourceVersion", nullptr});
+JSON_MASK(spec_mask, {"metadata", &version_mask}, {"spec", nullptr});
+
 static void on_node_written(void *ctx, const struct kube_error *error, const json_t *answer)
 {
 	struct write *write = ctx;
@@ -115,10 +94,10 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 	if (error && needs_recreation(write, error)) {
 		row->recreate = true;
 	} else if (error) {
-		failed(w, write, row->name, error);
+		write_failed(w, write, row->name, error);
 	} else {
 		if (write->step != STEP_DELETE)
-			expect(write, answer, "spec", row->exists ? row->version : 0);
+			expect_spec(row, answer);
 		else
 			write->not_before_ms = row->recreate ? 0 : write->not_before_ms;
 		report_step(w, row);
@@ -126,41 +105,50 @@ static void on_node_written(void *ctx, const struct kube_error *error, const jso
 	w->ended(w->ctx);
 }
 
+static json_t *encode_source(const struct row *row)
+{
+	return json_sprintf("%s/%lld", row->owner->name, (long long)row->owner->generation);
+}
+
+/* The caller owns the result. */
+static json_t *spec_to_send(struct row *row)
+{
+	json_t *spec = row_next_spec(row);
+
+	row->write.sending = json_hash(spec);
+	row->write.stored = 0;
+	row_note_write(row);
+	return spec;
+}
+
 static void start_create(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, NULL, NULL);
 	json_auto_t *object = json_pack("{ss ss s{ss s{ss* ss* ss* so}} so}", "apiVersion", CILIUM_VERSION, "kind", NODE_KIND,
 		"metadata", "name", row->name, "annotations", ANNOTATION_SERVICES, row_wanted_services(w->world, row),
-		ANNOTATION_NODES, row_wanted_nodes(w->world, row), ANNOTATION_RANGES, row->variant->annotation, ANNOTATION_SOURCE, row_encode_source(row), "spec",
-		variant_render(row->variant, &row->holding.part));
+		ANNOTATION_NODES, row_wanted_nodes(w->world, row), ANNOTATION_RANGES, row->variant->annotation, ANNOTATION_SOURCE, encode_source(row), "spec",
+		spec_to_send(row));
 
-	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object},
+	write_start(w, &row->write, &(struct kube_request){.method = "POST", .path = path, .query = STRICT, .body = object, .mask = &spec_mask},
 		on_node_written);
 }
 
-/* Appends an operation to a JSON patch. Takes value; NULL removes the member. */
-static void patch_set(json_t *patch, const char *path, json_t *value)
+static bool changes_own_unit(const struct row *row)
 {
-	(void)json_array_append_new(patch, json_pack("{ss ss so*}", "op", value ? "add" : "remove", "path", path, "value", value));
+	for (size_t at = 0; at < row->variant->n_own; at++)
+		if (row->cells[at].is_taken)
+			return true;
+	return false;
 }
 
-static void patch_annotations(json_t *patch, const struct world *world, const struct row *row)
+static void patch_change(json_t *patch, const struct row *row)
 {
-	if (!row->has_annotations)
-		patch_set(patch, "/metadata/annotations", json_object());
-	if (!str_equal(row->shortages, row->wanted_shortages))
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
-	if (row->lacks_services)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
-	if (row->lacks_nodes)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_NODES, json_string(row_wanted_nodes(world, row)));
-	if (!row->is_adopted && (row->step == STEP_REPLACE || row_is_current(row) || !row->is_foreign))
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
-	if ((row->step == STEP_REPLACE || row_is_current(row)) && row->whole_ranges != row->variant->annotation_hash)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_RANGES, json_string(row->variant->annotation));
-	if (row->step == STEP_REPLACE && !row->write.is_only_part)
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_SOURCE, row_encode_source(row));
-	if (row->write.is_only_part || row->report == REPORT_NONE)
+	cleanup_free char *keys = row_next_change(row);
+
+	patch_set(patch, "/metadata/annotations/" ANNOTATION_CHANGED, json_string(keys));
+	if (changes_own_unit(row))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SOURCE, encode_source(row));
+	if (row->report == REPORT_NONE)
 		return;
 	if (row->boot_id)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_BOOT, json_string(row->boot_id));
@@ -169,22 +157,42 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 	patch_set(patch, "/metadata/annotations/" ANNOTATION_LACKED_CODES, json_string(row->status.lack_codes ? row->status.lack_codes : ""));
 }
 
-/* Replaces the spec, or only its address pools. Labels and the annotations of others stay as they are. */
+static void patch_annotations(json_t *patch, const struct world *world, const struct row *row)
+{
+	const bool is_change = row->step == STEP_REPLACE;
+	cleanup_free char *ranges = is_change || row->lacks_ranges ? row_next_ranges(row) : nullptr;
+
+	if (!row->has_annotations)
+		patch_set(patch, "/metadata/annotations", json_object());
+	if (!str_equal(row->shortages, row->wanted_shortages))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
+	if (!str_equal(row->avoided, row->wanted_avoided))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_AVOIDED, json_string(row->wanted_avoided));
+	if (row->lacks_services)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
+	if (row->lacks_nodes)
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_NODES, json_string(row_wanted_nodes(world, row)));
+	if (!row->is_adopted && (is_change || row->has_spec || !row->is_foreign))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_ADOPTED, json_string(row->uid));
+	if ((is_change || row->lacks_ranges) && !str_equal(row->whole_ranges, ranges))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_RANGES, json_string(ranges));
+	if (is_change)
+		patch_change(patch, row);
+}
+
+/* Labels and the annotations of others stay as they are. */
 static void start_patch(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
 	json_auto_t *patch = json_array();
-	json_t *pools;
 
-	patch_set(patch, "/metadata/resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
+	patch_set(patch, "/metadata/resourceVersion", encode_version(row->version));
 	patch_annotations(patch, w->world, row);
-	if (row->step == STEP_REPLACE)
-		patch_set(patch, "/spec", variant_render(row->variant, &row->holding.part));
-	else if (row_needs_part(row) && (pools = row_new_address_pools(row)))
-		patch_set(patch, "/spec/addressPools", pools);
+	if (row->step == STEP_REPLACE || row->lacks_part)
+		patch_set(patch, "/spec", spec_to_send(row));
 	write_start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = STRICT, .body = patch,
-			.content_type = "application/json-patch+json"},
+			.content_type = "application/json-patch+json", .mask = &spec_mask},
 		on_node_written);
 }
 
@@ -192,7 +200,7 @@ static void start_withdraw(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
 	json_auto_t *patch = json_pack("{s{so} s{sn sn sn}}", "metadata", "resourceVersion",
-		json_sprintf("%llu", (unsigned long long)row->version), "spec", "pools", "addressPools", "networks");
+		encode_version(row->version), "spec", "pools", "addressPools", "networks");
 
 	write_start(w, &row->write,
 		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
@@ -204,23 +212,30 @@ static void start_delete(struct writer *w, struct row *row)
 {
 	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, NODE_CONFIGS, row->name, NULL);
 	json_auto_t *body = json_pack("{ss ss s{ss so}}", "apiVersion", "v1", "kind", "DeleteOptions", "preconditions",
-		"uid", row->uid, "resourceVersion", json_sprintf("%llu", (unsigned long long)row->version));
+		"uid", row->uid, "resourceVersion", encode_version(row->version));
 
 	write_start(w, &row->write, &(struct kube_request){.method = "DELETE", .path = path, .body = body},
 		on_node_written);
 }
 
+static bool repairs_a_unit(const struct row *row)
+{
+	ARRAY_FOR_EACH (const struct cell, cell, row->cells, row->n_cells)
+		if (cell->is_taken && cell->needs_repair)
+			return true;
+	return false;
+}
+
 static void start_step(struct writer *w, struct row *row)
 {
-	const bool was_withdrawn = row->write.step == STEP_WITHDRAW;
-
+	row->write.is_repair = row->write.step != STEP_WITHDRAW && repairs_a_unit(row);
 	row->write.step = row->step;
 	row->write.is_foreign = row->is_foreign;
-	row->write.is_repair = row->owner && !was_withdrawn && row->held == row->variant->hash && !row->has_spec;
-	row->write.is_only_part = row->step == STEP_ADDRESSES || (row->step == STEP_REPLACE && row->has_spec);
-	row->write.sending = row->owner ? row->wanted : 0;
-	if (row->step == STEP_ADDRESSES && !row_is_current(row))
-		row->write.sending = row->new_pools;
+	row->write.is_only_part = row->step == STEP_ADDRESSES;
+	ARRAY_FOR_EACH (struct cell, cell, row->cells, row->n_cells) {
+		cell->is_sent = cell->is_taken;
+		cell->sent = row->step == STEP_ADDRESSES && row->spec == row->write.stored ? cell->sent : 0;
+	}
 	assert(row->owner || row->step == STEP_DELETE || row->step == STEP_WITHDRAW);
 	switch (row->step) {
 	case STEP_NONE: break;
@@ -233,112 +248,26 @@ static void start_step(struct writer *w, struct row *row)
 	row->step = STEP_NONE;
 }
 
-/* --- the status of ClusterConfigs --------------------------------------------------------- */
-
-static void on_status_written(void *ctx, const struct kube_error *error, const json_t *answer)
-{
-	struct write *write = ctx;
-	struct config *c = container_of(write, struct config, write);
-	struct writer *w = write_ended(write, TARGET_CLUSTER_STATUS, error);
-
-	c->counts_ms = now_ms() + COUNTS_PACE_MS;
-	if (error)
-		failed(w, write, c->name, error);
-	else
-		expect(write, answer, "status", c->version);
-	w->ended(w->ctx);
-}
-
-JSON_MASK(version_mask, {"resourceVersion", NULL});
-JSON_MASK(status_mask, {"metadata", &version_mask}, {"status", NULL});
-
-/* The server stores the whole object, so the write would erase the fields that it has begun to hide before the
- * watch reports that. */
-static void start_status(struct writer *w, struct config *c, json_t *status)
-{
-	cleanup_free char *path = kube_path(CILIUM_VERSION, NULL, CLUSTER_CONFIGS, c->name, "status");
-	json_auto_t *patch = json_deep_copy(c->guard);
-
-	patch_set(patch, "/metadata/resourceVersion", json_sprintf("%llu", (unsigned long long)c->version));
-	patch_set(patch, "/status", json_incref(status));
-	write_start(w, &c->write,
-		&(struct kube_request){.method = "PATCH", .path = path, .query = MANAGED, .body = patch,
-			.content_type = "application/json-patch+json", .mask = &status_mask},
-		on_status_written);
-}
-
-static void tell_hidden_fields(struct writer *w, struct config *c)
-{
-	struct event event = {.api_version = CILIUM_VERSION, .kind = CLUSTER_KIND, .name = c->name, .uid = c->uid,
-		.is_warning = true, .reason = REASON_FIELDS_HIDDEN, .action = "Reconcile",
-		.controller = OPERATOR_FIELD_MANAGER, .instance = w->election->identity};
-	cleanup_free char *why = NULL, *note = NULL;
-	const uint64_t told = c->told;
-
-	c->told = c->hidden ? hash_bytes_64(c->hidden, strlen(c->hidden)) : c->unstorable != NULL;
-	if (!c->told || c->told == told)
-		return;
-	why = c->hidden ? own_fields_explain(CLUSTER_KIND, c->name, c->hidden) : status_explain_unstorable(c);
-	note = xasprintf("%s%s", why, c->hidden ? ". " UNTIL_FIELDS_RETURN : "");
-	event.note = note;
-	event_enqueue(w->kube, &event);
-}
-
-/* A hash of all that the status depends on, beside the condition RolledOut. */
-static uint64_t facts_of(const struct world *w, const struct config *c)
-{
-	const uint64_t facts[] = {(uint64_t)c->generation, c->tally.selected, c->tally.updated, c->tally.applied, c->tally.refused,
-		c->tally.working, c->tally.down, (uintptr_t)c->contested, c->spec.n_entries + c->spec.n_supplies > 0 ? w->n_changes : 0,
-		w->multus_pods.n_left_changes, config_is_proven(c), json_hash(c->stopped), c->tally.busy > 0, c->tally.down_behind};
-
-	return hash_bytes_64(facts, sizeof(facts));
-}
-
-/* Whether the ClusterConfig has the status that was last made, or what the server makes of it. */
-static bool has_wanted_status(const struct config *c)
-{
-	return c->wanted == c->present || (c->write.sent == c->wanted && c->write.stored == c->present);
-}
-
-/* Returns when to come back. */
-static uint64_t judge_status(struct writer *w, struct config *c, uint64_t now)
-{
-	const bool has_rollout = status_has_rollout(w->world, c);
-	const uint64_t facts = facts_of(w->world, c);
-	const uint64_t due_ms = MAX(c->write.not_before_ms, has_rollout && c->spec.n_entries > 0 ? c->counts_ms : 0);
-	json_auto_t *status = NULL;
-
-	if (c->write.call || c->write.expected != 0 || (has_rollout && c->judged == facts && has_wanted_status(c)))
-		return UINT64_MAX;
-	if (c->spec.n_supplies > 0 && !w->world->ledger.is_usable && !world_ledger_problem(w->world))
-		return UINT64_MAX; /* it is being listed */
-	if (now < due_ms)
-		return due_ms;
-	status = status_make(w->world, c, wall_ms());
-	c->counts_ms = now + MIN((now_ms() - now) * COUNTS_IDLE_FACTOR, (uint64_t)COUNTS_PACE_MS);
-	c->judged = facts;
-	c->wanted = json_hash(status);
-	if (!has_wanted_status(c) && w->world->n_writes < MAX_WRITES) {
-		c->write.sending = c->wanted;
-		start_status(w, c, status);
-	}
-	return UINT64_MAX;
-}
-
 /* --- all ---------------------------------------------------------------------------------- */
+
+static uint64_t earlier(uint64_t a, uint64_t b)
+{
+	return MIN(a, b);
+}
 
 uint64_t writer_run(struct writer *w)
 {
 	const uint64_t now = now_ms();
 	uint64_t next;
 
-	FOR_EACH_CLUSTER_CONFIG (c, w->world)
-		tell_hidden_fields(w, c);
+	status_report_hidden_fields(w);
 	if (world_has_hidden_fields(w->world) || world_awaits_endpoints(w->world))
 		return UINT64_MAX;
 	if (now < w->not_before_ms)
 		return w->not_before_ms;
 	next = ledger_write(w, now);
+	next = earlier(next, finalizers_write(w, now));
+	next = earlier(next, classes_write(w, now));
 	for (struct row *row = w->world->rows; row; row = row->hh.next) {
 		if (row->step == STEP_NONE)
 			continue;
@@ -346,26 +275,18 @@ uint64_t writer_run(struct writer *w)
 			return next; /* a status would be out of date at once */
 		start_step(w, row);
 	}
-	FOR_EACH_CLUSTER_CONFIG (c, w->world)
-		next = MIN(next, judge_status(w, c, now));
-	return next;
-}
-
-uint64_t writer_counts_due(const struct writer *w)
-{
-	uint64_t due = UINT64_MAX;
-
-	FOR_EACH_CLUSTER_CONFIG (c, w->world)
-		if (c->spec.n_entries > 0 && c->tally.selected > 0)
-			due = MIN(due, c->counts_ms);
-	return due;
+	return earlier(next, statuses_write(w, now));
 }
 
 void writer_cancel(struct writer *w)
 {
 	ledger_cancel_writes(w->world);
-	for (struct config *c = w->world->configs; c; c = c->hh.next)
+	HASH_FOR_EACH (struct config, c, w->world->configs)
 		world_cancel(w->world, &c->write);
+	HASH_FOR_EACH (struct config, c, w->world->networks_by_name)
+		world_cancel(w->world, &c->write);
+	HASH_FOR_EACH (struct class, class, w->world->classes.table)
+		world_cancel(w->world, &class->write);
 	for (struct row *row = w->world->rows; row; row = row->hh.next)
 		world_cancel(w->world, &row->write);
 }

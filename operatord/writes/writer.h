@@ -2,7 +2,7 @@
 #pragma once
 
 /*
- * Carries out the steps that rollout.c has decided, and writes the ledger and the status of ClusterConfigs.
+ * Carries out the steps that rollout.c has decided, and writes the ledger, the DeviceClasses and the statuses.
  *
  * Each write names the version that it replaces or deletes. So it does nothing if our view is
  * old, even if it arrives after another operator has become the leader. Nothing is repeated by
@@ -14,7 +14,5 @@
 /* Starts what is to be written now. Returns when there is more to do, UINT64_MAX: after the
  * next event. */
 uint64_t writer_run(struct writer *w);
-/* When the counts in the status of a ClusterConfig may be written next; UINT64_MAX: none has counts. */
-uint64_t writer_counts_due(const struct writer *w);
 /* Ends all writes under way. The server may have done them all the same. */
 void writer_cancel(struct writer *w);

@@ -2,6 +2,7 @@
 #include "statctl/check/expansion.h"
 
 #include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/network_object.h"
 #include "common/record/address_range.h"
 #include "common/record/json_member.h"
 #include "statd/config/config.h"
@@ -10,57 +11,16 @@
 #define MANY_NETWORKS 4
 #define MANY_DEVICES  16
 
-/* As netclaim.selector of the chart. The caller frees the result. */
-static char *pool_condition(const json_t *networks, const char *name)
-{
-	cleanup_strlist struct strlist pools = {};
-	cleanup_free char *listed = NULL;
-
-	strlist_add(&pools, name);
-	JSON_FOR_EACH (entry, networks)
-		if (str_equal(text_at(entry, "name"), name) && *text_at(entry, "vfPool"))
-			strlist_add_once(&pools, text_at(entry, "vfPool"));
-	listed = strlist_join(&pools, "\",\"");
-	return pools.n > 1 ? xasprintf("in [\"%s\"]", listed) : xasprintf("== \"%s\"", name);
-}
-
-/* As netclaim.classLabels of the chart. */
-static json_t *class_labels(const json_t *networks, const char *name)
-{
-	json_t *labels = json_pack("{ss}", "netclaim-network", name);
-
-	JSON_FOR_EACH (entry, networks) {
-		cleanup_free char *key =
-			xasprintf("netclaim-vf-pool/%s", text_at(entry, "vfPool"));
-
-		if (str_equal(text_at(entry, "name"), name) && *text_at(entry, "vfPool"))
-			(void)json_object_set_new(labels, key, json_string("true"));
-	}
-	return labels;
-}
-
 void add_classes_of_networks(json_t *classes, const json_t *node_config, const char *driver)
 {
 	const json_t *networks = json_at(node_config, "spec", "networks");
 
 	JSON_FOR_EACH (network, networks) {
-		const char *pool = text_at(network, "name");
-		cleanup_free char *condition = pool_condition(networks, pool);
-		cleanup_free char *name = xasprintf("%s.%s", pool, driver);
-		json_t *selector = json_pack("{s{so}}", "cel", "expression",
-			json_sprintf(
-				"device.driver == \"%s\" && device.attributes[\"%s\"].pool %s",
-				driver, driver, condition));
-		json_t *config = json_pack("{s{ss s{ss}}}", "opaque", "driver", driver,
-			"parameters", "pool", pool);
-		json_t *spec = json_pack("{so s[o] s[o]}", "extendedResourceName",
-			json_sprintf("%s/%s", driver, pool), "selectors", selector, "config",
-			config);
+		json_t *class =
+			network_device_class(networks, text_at(network, "name"), driver);
 
-		(void)json_object_set_new(classes, name,
-			json_pack("{ss ss s{ss so} so}", "apiVersion", "resource.k8s.io/v1",
-				"kind", "DeviceClass", "metadata", "name", name, "labels",
-				class_labels(networks, pool), "spec", spec));
+		(void)json_object_set_new(
+			classes, text_at(json_object_get(class, "metadata"), "name"), class);
 	}
 }
 

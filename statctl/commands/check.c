@@ -14,12 +14,14 @@
 #include "common/base/cli.h"
 #include "common/kube/documents/json_mask.h"
 #include "common/kube/objects/network_addresses.h"
+#include "common/kube/objects/network_object.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 #include "statctl/check/address_warnings.h"
 #include "statctl/commands/commands.h"
 #include "statctl/check/config_conflicts.h"
 #include "statctl/check/expansion.h"
+#include "statctl/check/network_objects.h"
 #include "statctl/check/node_groups.h"
 #include "statctl/check/policy.h"
 #include "statctl/check/route_warnings.h"
@@ -131,6 +133,8 @@ static json_t *node_of(const struct manifest_object *o, const struct doc *doc)
 {
 	if (may_be_values(o))
 		return node_of_values(doc_root(doc));
+	if (manifest_has_network(o))
+		return node_of_network(doc_root(doc));
 	return strcmp(o->kind, GROUP_KIND) == 0 ? node_of_group(doc_root(doc)) : json_incref(doc_root(doc));
 }
 
@@ -170,6 +174,19 @@ static void add_node_groups(struct checking *c, const struct manifest_object *o,
 	node_groups_fini(&groups);
 }
 
+static void add_planned(struct checking *c, const struct manifest_object *o, const struct doc *doc, const json_t *of_node)
+{
+	struct planned_config *planned = c->planned;
+
+	if (manifest_has_network(o)) {
+		planned->networks = planned->networks ? planned->networks : json_array();
+		(void)json_array_append_new(planned->networks, json_deep_copy(doc_root(doc)));
+	} else if (c->n_configs++ == 0) {
+		planned->object = json_deep_copy(doc_root(doc));
+		planned->of_node = json_deep_copy(of_node);
+	}
+}
+
 static void add_config(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
 	struct err later; /* it is reported when the configuration is checked */
@@ -179,12 +196,12 @@ static void add_config(struct checking *c, const struct manifest *m, const struc
 	if (manifest_open(m, o, NULL, NULL, &doc, &later) < 0)
 		return;
 	of_node = node_of(o, doc);
-	if (of_node && c->planned && c->n_configs++ == 0)
-		*c->planned = (struct planned_config){json_deep_copy(doc_root(doc)), json_deep_copy(of_node)};
+	if (of_node && c->planned)
+		add_planned(c, o, doc, of_node);
 	if (has_node_groups(o, of_node))
 		add_node_groups(c, o, doc, of_node);
 	else if (of_node && add_node_config(c, of_node) && c->request->expand)
-		(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) ? of_node : doc_root(doc), of_node));
+		(void)json_array_append_new(c->expanded, expand_object(may_be_values(o) || manifest_has_network(o) ? of_node : doc_root(doc), of_node));
 	doc_free(doc);
 }
 
@@ -201,7 +218,7 @@ static void read_file(struct checking *c, const char *path)
 	}
 	strlist_add_all(&c->mistakes, &m.mistakes);
 	for (const struct manifest_object *o = m.objects; o < m.objects + m.n_objects; o++)
-		if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0 || may_be_values(o))
+		if (strcmp(o->kind, CONFIG_KIND) == 0 || strcmp(o->kind, GROUP_KIND) == 0 || may_be_values(o) || manifest_has_network(o))
 			add_config(c, &m, o);
 	LIST_ADD(&c->files, m);
 }
@@ -584,12 +601,18 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	warn_of_reserved_addresses(doc, of_node, warnings);
 	advise_sharing(doc, of_node, &c->advice);
 	advise_spaces(doc, of_node, &c->advice);
-	if (!is_group && !may_be_values(o))
+	if (manifest_has_network(o))
+		network_check_object(doc);
+	else if (!is_group && !may_be_values(o))
 		check_overlap(c, doc, of_node, warnings);
 	else
 		config_conflicts_add(&c->conflicts, doc, warnings, &c->advice);
 	network_messages_add_names(json_object_get(of_node, "spec"), doc_source(doc)->mistakes);
 	network_messages_add_names(json_object_get(of_node, "spec"), warnings);
+	if (manifest_has_network(o)) {
+		network_fix_paths(doc_root(doc), doc_source(doc)->mistakes);
+		network_fix_paths(doc_root(doc), warnings);
+	}
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);
 }
@@ -640,16 +663,17 @@ static void check_claim(struct checking *c, const struct doc *doc, const char *p
 /* An object of our APIs whose kind is missing or misspelt would be passed over like any other. */
 static void check_kind(struct checking *c, const struct manifest *m, const struct manifest_object *o)
 {
-	static const char *const kinds[] = {"ResourceClaim", "ResourceClaimTemplate", "DeviceClass", CONFIG_KIND, GROUP_KIND};
+	static const char *const kinds[] = {"ResourceClaim", "ResourceClaimTemplate", "DeviceClass", CONFIG_KIND, GROUP_KIND, NETWORK_KIND};
 
-	if (!str_has_prefix(o->api_version, "resource.k8s.io/") && !str_has_prefix(o->api_version, "cilium.io/"))
+	if (!str_has_prefix(o->api_version, "resource.k8s.io/") && !str_has_prefix(o->api_version, "cilium.io/") &&
+		!str_has_prefix(o->api_version, "netclaim.io/"))
 		return;
 	if (!isupper((unsigned char)*o->kind)) {
 		strlist_printf(&c->mistakes, "%s:%u: %skind: %s", m->name, o->line, o->path,
 			*o->kind ? "must begin with a capital letter of ASCII, like ResourceClaim" : "is required");
 		return;
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+	for (size_t i = 0; i < ARRAY_SIZE(kinds) - !str_has_prefix(o->api_version, "netclaim.io/"); i++)
 		if (strcasecmp(o->kind, kinds[i]) == 0 || cli_is_typo_of(o->kind, strlen(o->kind), kinds[i])) {
 			strlist_printf(&c->mistakes, "%s:%u: %skind: there is no %s in %s; did you mean %s?", m->name, o->line, o->path,
 				o->kind, o->api_version, kinds[i]);
@@ -678,7 +702,7 @@ static void check_object(struct checking *c, const struct manifest *m, const str
 	struct doc *doc;
 	struct err err;
 
-	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !is_values(m, o)) {
+	if (!is_claim && !is_node && strcmp(o->kind, GROUP_KIND) != 0 && !manifest_has_network(o) && !is_values(m, o)) {
 		check_kind(c, m, o);
 		if (!prints_objects(c))
 			skipped_add_document(&c->skipped, m, o);
@@ -799,8 +823,8 @@ static int check_files(const struct request *request, struct planned_config *pla
 	print(&c);
 	c.is_refused |= request->strict && c.has_warned;
 	status = c.is_unreadable ? EXIT_USAGE : c.is_refused || c.mistakes.n > 0 ? EXIT_FAILURE : EXIT_SUCCESS;
-	if (status == EXIT_SUCCESS && planned && c.n_configs != 1) {
-		cli_print_error("statctl: %s has %zu configurations, and plan needs one: values of the chart with networks, a ClusterConfig or a NodeConfig", request->operands[0], c.n_configs);
+	if (status == EXIT_SUCCESS && planned && (c.n_configs > 1 || (c.n_configs == 0 && !planned->networks))) {
+		cli_print_error("statctl: %s has %zu configurations, and plan needs one: values of the chart with networks, Networks, a ClusterConfig or a NodeConfig", request->operands[0], c.n_configs);
 		status = EXIT_USAGE;
 	} else if (status == EXIT_SUCCESS && c.n_objects == 0) {
 		fputs("statctl: the files have no object that netclaim reads\n", stderr);

@@ -43,6 +43,7 @@ struct request {
 	int64_t sample;                /* nodes on which a network is tested */
 	bool takes_last_device;        /* test may take a node's last free device */
 	const struct multus_options *multus;
+	bool prints_network_objects; /* convert */
 	bool isolates_namespaces; /* convert limits a network to the namespaces of its definitions */
 };
 

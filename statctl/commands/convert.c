@@ -8,7 +8,9 @@
  */
 #include "common/base/cli.h"
 #include "common/kube/documents/manifest.h"
+#include "common/kube/objects/network_object.h"
 #include "common/record/check.h"
+#include "common/record/json_member.h"
 #include "statctl/commands/commands.h"
 #include "statctl/convert/networks.h"
 #include "statctl/convert/policy.h"
@@ -191,6 +193,27 @@ static void judge_workloads(struct converter *all, const json_t *networks)
 	}
 }
 
+/* Only the chart's values can serve the annotation of Multus. */
+static void print_network_objects(enum output_format format, json_t *entries)
+{
+	json_auto_t *names = json_object();
+
+	for (size_t i = 0; i < json_array_size(entries); i++) {
+		json_t *entry = json_array_get(entries, i);
+
+		(void)json_object_del(entry, "definitions");
+		(void)json_object_del(entry, "replacesResource");
+		(void)json_object_set_new(names, text_at(entry, "name"), json_true());
+	}
+	JSON_FOR_EACH_MEMBER (name, unused, names) {
+		if (format == OUTPUT_YAML)
+			(void)puts("---");
+		output_tree(format, network_object_of_entries(entries, name));
+	}
+	cli_print_error(
+		"statctl: the annotation of Multus cannot ask for a Network: give each pod the limit of its network, or convert without --network-objects");
+}
+
 /* The templates are documents of their own, since neither the chart nor a configuration has them. */
 static void print_result(struct converter *all)
 {
@@ -211,7 +234,9 @@ static void print_result(struct converter *all)
 		report(&r->conversion, all->resource_counts);
 	judge_workloads(all, entries);
 	/* An empty list would remove all networks where it is applied. */
-	if (all->networks.n > 0)
+	if (all->networks.n > 0 && all->request->prints_network_objects)
+		print_network_objects(format, entries);
+	else if (all->networks.n > 0)
 		output_tree(
 			format, json_pack("{sO so*}", "networks", entries, "multusAnnotation",
 					all->networks.needs_annotation || all->workloads.n > 0

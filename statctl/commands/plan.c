@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command "plan": what a configuration would do, before it is applied. */
+#include "common/record/json_member.h"
 #include "common/record/packed.h"
 #include "statctl/commands/commands.h"
 #include "statctl/planning/cluster_plan.h"
@@ -69,9 +70,13 @@ int run_plan(struct statctl *s, const struct request *request, struct err *err)
 		relay_open();
 	if (!request->operands[0])
 		return wrong_usage(err,
-			"plan needs a file: the values of the chart, a ClusterConfig or a NodeConfig");
+			"plan needs a file: the values of the chart, Networks, a ClusterConfig or a NodeConfig");
 	status = check_planned_config(request, &planned);
-	if (status == EXIT_SUCCESS)
+	if (status == EXIT_SUCCESS && planned.networks &&
+		(!request->cluster || str_equal(text_at(planned.object, "kind"), CONFIG_KIND)))
+		status = wrong_usage(err,
+			"a Network needs netclaim's operator: plan it with 'kubectl netclaim plan', and without a NodeConfig");
+	else if (status == EXIT_SUCCESS)
 		status = request->cluster
 				 ? cluster_plan_make(&planned, request->node, &report, err)
 				 : plan_host(s, request, &planned, &report, err);
@@ -83,5 +88,6 @@ int run_plan(struct statctl *s, const struct request *request, struct err *err)
 	plan_report_fini(&report);
 	json_decref(planned.object);
 	json_decref(planned.of_node);
+	json_decref(planned.networks);
 	return status;
 }

@@ -9,6 +9,7 @@
 #include "common/record/packed.h"
 #include "statctl/planning/lost_definitions.h"
 #include "statctl/planning/network_change.h"
+#include "statctl/planning/network_objects_plan.h"
 #include "statctl/planning/network_warnings.h"
 #include "statctl/planning/range_plan.h"
 #include "statctl/planning/requirements.h"
@@ -18,7 +19,14 @@
 
 #define CONFIG_OF_CHART "netclaim"
 
-enum { LIST_NODES, LIST_CLUSTER_CONFIGS, LIST_NODE_CONFIG, LIST_CILIUM, N_LISTS };
+enum {
+	LIST_NODES,
+	LIST_CLUSTER_CONFIGS,
+	LIST_NETWORKS,
+	LIST_NODE_CONFIG,
+	LIST_CILIUM,
+	N_LISTS
+};
 
 /* A spec, and the nodes that get it. */
 struct config_side {
@@ -38,6 +46,7 @@ struct cluster_plan {
 	const struct planned_config *planned;
 	const json_t *values; /* NULL: the file is no values of the chart */
 	struct config_side before, after;
+	struct planned_objects objects;
 	const json_t *present; /* the object that the planned one would replace, or NULL */
 	json_t *fallback; /* its last good spec, which is before.spec; NULL unless it is stalled */
 	json_t *replaced; /* node -> the JSON text of the spec of a NodeConfig that the operator has not made, and would replace or delete */
@@ -69,32 +78,71 @@ struct node_job {
 
 /* --- what a node gets --------------------------------------------------------------------- */
 
-/* Chooses the first entry of each name that selects the node, as the operator does. Adds their settings to `settings`, and
- * returns the node's spec, or NULL if the configuration is not for this node. */
-static json_t *spec_of_node(
-	const struct config_side *side, const struct node_job *job, json_t *settings)
+/* NULL if the configuration is not for this node. */
+static const json_t *spec_of_side(const struct config_side *side, const struct node_job *job)
 {
-	const json_t *entries = json_object_get(side->spec, "networks");
+	return side->spec && selector_matches(&side->selector, &job->kept->labels) &&
+			       (!side->only_node || str_equal(side->only_node, job->pod.node))
+		       ? side->spec
+		       : nullptr;
+}
+
+/* The spec in force of the ClusterConfig that has the node, or NULL. The caller owns it. */
+static json_t *spec_of_owner(const struct cluster_plan *p, const struct node_job *job)
+{
+	JSON_FOR_EACH (config, p->lists[LIST_CLUSTER_CONFIGS].items) {
+		const json_t *status = json_object_get(config, "status");
+		struct selector selector;
+		json_t *fallback;
+		struct err err;
+		bool selects;
+
+		if (find_condition(status, CONDITION_CONFLICT) ||
+			selector_init(
+				&selector, json_at(config, "spec", "nodeSelector"), &err) < 0)
+			continue;
+		selects = selector_matches(&selector, &job->kept->labels);
+		selector_fini(&selector);
+		if (selects)
+			return (fallback = status_open_fallback(status))
+				       ? fallback
+				       : json_incref(json_at(config, "spec", "spec"));
+	}
+	return nullptr;
+}
+
+/* Chooses the first entry of each name that selects the node, as the operator does. Adds their settings to `settings`, and
+ * returns the node's spec. own is that of its configuration, or NULL, and objects has the entries of the Networks. */
+static json_t *spec_of_node(
+	const json_t *own, const json_t *objects, const struct node_job *job, json_t *settings)
+{
+	json_auto_t *spec = spec_with_objects(own, objects);
+	const json_t *entries = json_object_get(spec, "networks");
 	cleanup_free bool *is_chosen = xcalloc(json_array_size(entries) + 1, sizeof(bool));
-	const struct labels *labels = &job->kept->labels;
-	const bool is_selected =
-		side->spec && selector_matches(&side->selector, labels) &&
-		(!side->only_node || str_equal(side->only_node, job->pod.node));
 
 	JSON_FOR_EACH_AT (i, entry, entries) {
 		struct selector selector;
 		struct err err;
 
-		if (!is_selected || json_object_get(settings, text_at(entry, "name")) ||
+		if (json_object_get(settings, text_at(entry, "name")) ||
 			network_selector_init(&selector, entry, &err) < 0)
 			continue;
-		is_chosen[i] = selector_matches(&selector, labels);
+		is_chosen[i] = selector_matches(&selector, &job->kept->labels);
 		if (is_chosen[i])
 			(void)json_object_set_new(
 				settings, text_at(entry, "name"), settings_of_entry(entry));
 		selector_fini(&selector);
 	}
-	return is_selected ? spec_with_networks(side->spec, is_chosen) : NULL;
+	return spec_with_networks(spec, is_chosen);
+}
+
+static bool has_planned_network(const struct cluster_plan *p, const struct node_job *job)
+{
+	JSON_FOR_EACH (entry, p->objects.new)
+		if (json_object_get(job->before, text_at(entry, "name")) ||
+			json_object_get(job->after, text_at(entry, "name")))
+			return true;
+	return false;
 }
 
 static void job_fini(struct node_job *job)
@@ -113,13 +161,13 @@ static json_t *open_replaced(const struct cluster_plan *p, const char *node)
 	return json_loads(text_at(p->replaced, node), JSON_ALLOW_NUL, NULL);
 }
 
-/* Returns false if neither configuration is for the node. */
+/* Returns false if the plan does not concern the node. */
 static bool job_init(
 	const struct cluster_plan *p, const struct kept_node *kept, struct node_job *ret)
 {
 	json_t *node = packed_open(kept->object), *spec = open_replaced(p, object_name(node));
-	const struct config_side by_hand = {.spec = spec};
-	json_auto_t *before = NULL, *after = NULL;
+	json_auto_t *of_owner = nullptr;
+	const json_t *before, *after;
 
 	*ret = (struct node_job){.kept = kept,
 		.node = node,
@@ -127,14 +175,18 @@ static bool job_init(
 		.before = json_object(),
 		.after = json_object(),
 		.pod.node = object_name(node)};
-	before = spec_of_node(by_hand.spec ? &by_hand : &p->before, ret, ret->before);
-	after = spec_of_node(&p->after, ret, ret->after);
+	before = spec_of_side(&p->before, ret);
+	after = spec_of_side(&p->after, ret);
+	ret->is_selected = after != NULL;
+	if (!before && !after && p->planned->networks)
+		before = after = of_owner = spec_of_owner(p, ret);
+	json_decref(spec_of_node(
+		spec ? spec : before, spec ? nullptr : p->objects.before, ret, ret->before));
 	ret->request = json_pack("{s{ss ss s{ss} so}}", "plan", "apiVersion",
 		CONFIG_API_VERSION, "kind", CONFIG_KIND, "metadata", "name", object_name(node),
-		"spec", after ? json_incref(after) : json_object());
-	ret->is_configured = before != NULL;
-	ret->is_selected = after != NULL;
-	if (before || after)
+		"spec", spec_of_node(after, p->objects.after, ret, ret->after));
+	ret->is_configured = spec || before || json_object_size(ret->before) > 0;
+	if (spec || (!of_owner && (before || after)) || has_planned_network(p, ret))
 		return true;
 	job_fini(ret);
 	return false;
@@ -157,7 +209,7 @@ static void require_free_node(struct cluster_plan *p, const struct node_job *job
 {
 	const struct labels *labels = &job->kept->labels;
 
-	if (!selector_matches(&p->after.selector, labels) ||
+	if (!p->after.spec || !selector_matches(&p->after.selector, labels) ||
 		(p->before.spec && selector_matches(&p->before.selector, labels)))
 		return;
 	JSON_FOR_EACH (config, p->lists[LIST_CLUSTER_CONFIGS].items) {
@@ -330,6 +382,9 @@ static const json_t *find_object(const json_t *objects, const char *name)
 	const json_t *spec = is_of_one_node ? json_object_get(present, "spec")
 					    : json_at(present, "spec", "spec");
 
+	planned_objects_init(&p->objects, p->lists[LIST_NETWORKS].items, p->planned->networks);
+	if (!object)
+		return 0;
 	p->present = present;
 	p->fallback = status_open_fallback(json_object_get(present, "status"));
 	p->before.spec = p->fallback ? p->fallback : spec;
@@ -408,6 +463,7 @@ static json_t *list_present_networks(const struct cluster_plan *p)
 	json_t *all = json_array();
 
 	(void)json_array_extend(all, json_object_get(p->before.spec, "networks"));
+	(void)json_array_extend(all, p->objects.old);
 	JSON_FOR_EACH_MEMBER (node, text, p->replaced) {
 		json_auto_t *spec = !p->only_node || str_equal(node, p->only_node)
 					    ? open_replaced(p, node)
@@ -422,7 +478,8 @@ static json_t *list_present_networks(const struct cluster_plan *p)
 
 JSON_MASK(planned_manager_mask, {"manager", NULL});
 JSON_MASK(planned_metadata_mask, {"name", NULL}, {"labels", NULL});
-JSON_MASK(config_metadata_mask, {"name", NULL}, {"managedFields", &planned_manager_mask});
+JSON_MASK(config_metadata_mask, {"name", NULL}, {"creationTimestamp", NULL},
+	{"managedFields", &planned_manager_mask});
 JSON_MASK(planned_status_mask, {"conditions", NULL}, {"nodeInfo", NULL}, {"addresses", NULL});
 JSON_MASK(planned_spec_mask, {"podCIDRs", NULL});
 JSON_MASK(planned_node_mask, {"metadata", &planned_metadata_mask}, {"spec", &planned_spec_mask},
@@ -485,8 +542,10 @@ static void read_users_of_definitions(struct cluster_plan *p, const json_t *pres
 /* Whether pods on any node may need other addresses. */
 static bool takes_addresses_away(const struct cluster_plan *p)
 {
-	cleanup_ip_set struct ip_set before = address_ranges_of_spec(p->before.spec),
-				     after = address_ranges_of_spec(p->after.spec);
+	json_auto_t *old = spec_with_objects(p->before.spec, p->objects.old),
+		    *new = spec_with_objects(p->after.spec, p->objects.new);
+	cleanup_ip_set struct ip_set before = address_ranges_of_spec(old),
+				     after = address_ranges_of_spec(new);
 
 	ip_set_remove(&before, &after);
 	return before.n > 0;
@@ -510,11 +569,27 @@ static void note_if_stalled(const struct cluster_plan *p)
 		plan_findings_add(&p->report->findings, CHECK_NOT_MADE, reason, NULL);
 }
 
+/* The nodes plan all their networks. Those that the file does not have are shown only if it harms them. */
+static void drop_other_networks(struct cluster_plan *p, const json_t *planned)
+{
+	for (size_t i = p->report->subjects.n; i-- > 0;) {
+		const struct plan_subject *s = &p->report->subjects.v[i];
+
+		if ((!p->planned->object || json_find_by(p->objects.after, "name", s->name)) &&
+			s->stays && !json_find_by(planned, "name", s->name) &&
+			s->losing.n + s->stopping.n + s->new_defaults.n == 0)
+			plan_report_drop_subject(p->report, i);
+	}
+}
+
 static void plan_cluster(struct cluster_plan *p, const json_t *version)
 {
-	json_auto_t *present = list_present_networks(p);
+	json_auto_t *present = list_present_networks(p),
+		    *planned = spec_with_objects(p->after.spec, p->objects.new);
 
-	plan_report_init(p->report, present, json_object_get(p->after.spec, "networks"));
+	plan_report_init(p->report, present, json_object_get(planned, "networks"));
+	planned_objects_check_names(
+		&p->objects, p->lists[LIST_CLUSTER_CONFIGS].items, p->after.spec, p->report);
 	note_if_stalled(p);
 	require_of_server(&p->report->requirements, version, p->values);
 	read_users_of_definitions(p, present);
@@ -524,6 +599,7 @@ static void plan_cluster(struct cluster_plan *p, const json_t *version)
 		plan_findings_add(&p->report->findings, CHECK_NOT_MADE,
 			"the ranges lose addresses, and the pods of the other nodes were not counted: plan without --node",
 			NULL);
+	drop_other_networks(p, json_object_get(planned, "networks"));
 	lost_definitions_fini(&p->definitions);
 }
 
@@ -551,6 +627,9 @@ int cluster_plan_make(const struct planned_config *planned, const char *only_nod
 				[LIST_CLUSTER_CONFIGS] =
 					{.path = is_of_one_node ? NULL : PATH_CLUSTER_CONFIGS,
 						.mask = &planned_config_mask},
+				[LIST_NETWORKS] = {.path = is_of_one_node ? nullptr
+									  : PATH_NETWORKS,
+					.mask = &planned_config_mask},
 				[LIST_NODE_CONFIG] = {.path = is_of_one_node ? node_config
 									     : NULL,
 					.mask = &planned_config_mask},
@@ -564,7 +643,7 @@ int cluster_plan_make(const struct planned_config *planned, const char *only_nod
 	json_auto_t *version = NULL;
 	int rc = -1;
 
-	if (runs_operator(p.values))
+	if (runs_operator(p.values) || planned->networks)
 		p.lists[LIST_NODE_CONFIG] = (struct relay_list){.path = node_config,
 			.mask = &planned_config_mask,
 			.each = note_if_replaced,
@@ -579,6 +658,7 @@ int cluster_plan_make(const struct planned_config *planned, const char *only_nod
 	if (p.failure && p.n_answers == 0)
 		rc = err_set(
 			err, ERR_UNAVAILABLE, "no node could make the plan; %s", p.failure);
+	planned_objects_fini(&p.objects);
 	range_plan_fini(&p.ranges);
 	LIST_FOR_EACH (struct kept_node, node, &p.nodes) {
 		free(node->object);

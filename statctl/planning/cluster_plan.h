@@ -7,8 +7,9 @@
 
 /* The configuration of a file. */
 struct planned_config {
-	json_t *object;  /* a ClusterConfig, a NodeConfig, or the chart's values */
+	json_t *object; /* a ClusterConfig, a NodeConfig, or the chart's values; NULL if the file has only Networks */
 	json_t *of_node; /* the same as a NodeConfig, whose networks may still have selectors */
+	json_t *networks; /* the file's Network objects */
 };
 
 /* only_node may be NULL. *ret must be zeroed; call plan_report_fini() also after a failure. */

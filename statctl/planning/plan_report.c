@@ -65,22 +65,34 @@ void plan_report_init(struct plan_report *report, const json_t *before, const js
 		subject->is_network = true;
 }
 
+static void subject_fini(struct plan_subject *s)
+{
+	free(s->name);
+	strlist_fini(&s->fields);
+	strlist_fini(&s->kept_fields);
+	strlist_fini(&s->offering);
+	strlist_fini(&s->losing);
+	findings_fini(&s->not_offering);
+	findings_fini(&s->findings);
+	strlist_fini(&s->changing);
+	strlist_fini(&s->keeping);
+	strlist_fini(&s->stopping);
+	findings_fini(&s->why_stopping);
+	findings_fini(&s->new_defaults);
+}
+
+void plan_report_drop_subject(struct plan_report *report, size_t at)
+{
+	struct plan_subject *s = &report->subjects.v[at];
+
+	subject_fini(s);
+	memmove(s, s + 1, (--report->subjects.n - at) * sizeof(*s));
+}
+
 void plan_report_fini(struct plan_report *report)
 {
-	LIST_FOR_EACH (struct plan_subject, s, &report->subjects) {
-		free(s->name);
-		strlist_fini(&s->fields);
-		strlist_fini(&s->kept_fields);
-		strlist_fini(&s->offering);
-		strlist_fini(&s->losing);
-		findings_fini(&s->not_offering);
-		findings_fini(&s->findings);
-		strlist_fini(&s->changing);
-		strlist_fini(&s->keeping);
-		strlist_fini(&s->stopping);
-		findings_fini(&s->why_stopping);
-		findings_fini(&s->new_defaults);
-	}
+	LIST_FOR_EACH (struct plan_subject, s, &report->subjects)
+		subject_fini(s);
 	free(report->subjects.v);
 	findings_fini(&report->requirements);
 	findings_fini(&report->findings);

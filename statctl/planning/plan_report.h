@@ -52,6 +52,7 @@ struct planned_node {
 /* The arguments are the lists spec.networks, with the entries of all nodes. */
 void plan_report_init(struct plan_report *report, const json_t *before, const json_t *after);
 void plan_report_fini(struct plan_report *report);
+void plan_report_drop_subject(struct plan_report *report, size_t at);
 void plan_report_add_node(struct plan_report *report, const struct planned_node *node);
 
 /* name may be NULL. */

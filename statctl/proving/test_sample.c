@@ -4,12 +4,13 @@
 #include "statctl/proving/test_sample.h"
 
 #include "common/base/random.h"
+#include "common/kube/objects/network_object.h"
 #include "common/kube/objects/node_config.h"
 #include "common/record/json_member.h"
 #include "statctl/relay/relay.h"
 #include "statd/config/networks.h"
 
-enum { TEST_NODES, TEST_CLUSTER_CONFIGS, TEST_NODE_CONFIGS, N_TEST_LISTS };
+enum { TEST_NODES, TEST_CLUSTER_CONFIGS, TEST_NETWORKS, TEST_NODE_CONFIGS, N_TEST_LISTS };
 
 /* The result lasts until the next call. */
 static struct tested_network *network_named(struct test_sample *t, const char *name)
@@ -40,18 +41,40 @@ struct tested_node *test_sample_find_node(const struct test_sample *t, const cha
 	return position ? &t->nodes.v[json_integer_value(position)] : NULL;
 }
 
-static void note_cluster_config(void *ctx, const json_t *config)
+/* The entries of this name, and the fields beside the networks. The caller owns the result. */
+static json_t *part_of_spec(const json_t *spec, const char *name)
+{
+	json_t *part = json_copy((json_t *)(uintptr_t)spec), *entries = json_array();
+
+	JSON_FOR_EACH (entry, json_object_get(spec, "networks"))
+		if (str_equal(text_at(entry, "name"), name))
+			(void)json_array_append_new(entries, json_shared(entry));
+	(void)json_object_set_new(part, "networks", entries);
+	return part;
+}
+
+/* The stop of another network's rollout does not hold this one back. */
+static bool is_held_back(const json_t *config, const char *name)
+{
+	const json_t *status = json_object_get(config, "status");
+	json_auto_t *last_good = status_open_fallback(status),
+		    *good = part_of_spec(last_good, name),
+		    *wanted = part_of_spec(json_at(config, "spec", "spec"), name);
+
+	return status_why_stalled(status) && !json_equal(good, wanted);
+}
+
+static void note_networks(struct test_sample *t, const json_t *config, const char *kind)
 {
 	JSON_FOR_EACH (entry, json_object_get(json_at(config, "spec", "spec"), "networks")) {
-		struct tested_network *network = network_named(ctx, text_at(entry, "name"));
+		struct tested_network *network = network_named(t, text_at(entry, "name"));
 		const json_t *status = json_find_by(
 			json_at(config, "status", "networks"), "name", network->name);
 
-		if (!network->why_outdated &&
-			status_why_stalled(json_object_get(config, "status")))
+		if (!network->why_outdated && is_held_back(config, network->name))
 			network->why_outdated = xasprintf(
-				"the latest change, because ClusterConfig %.253s is not rolled out: see 'kubectl netclaim networks'",
-				object_name(config));
+				"the latest change, because %s %.253s is not rolled out: see 'kubectl netclaim networks'",
+				kind, object_name(config));
 		network->has_fixed_address |= json_object_get(entry, "address") != NULL;
 		JSON_FOR_EACH (family, json_object_get(status, "addresses")) {
 			const int64_t n_free =
@@ -61,6 +84,18 @@ static void note_cluster_config(void *ctx, const json_t *config)
 				network->free_addresses = (struct rec_int){n_free, true};
 		}
 	}
+}
+
+static void note_cluster_config(void *ctx, const json_t *config)
+{
+	note_networks(ctx, config, "ClusterConfig");
+}
+
+static void note_network_object(void *ctx, const json_t *object)
+{
+	json_auto_t *config = network_object_as_cluster_config(object);
+
+	note_networks(ctx, config, NETWORK_KIND);
 }
 
 /* The node that the user has named comes first. If a sample has room for all nodes, they keep their order. */
@@ -212,8 +247,7 @@ JSON_MASK(tested_spec_mask, {"driverName", NULL}, {"pools", &tested_name_mask},
 	{"addressPools", &tested_name_mask}, {"networks", &tested_network_mask});
 JSON_MASK(tested_config_mask, {"metadata", &tested_metadata_mask}, {"spec", &tested_spec_mask},
 	{"status", &tested_status_mask});
-JSON_MASK(tested_group_mask, {"metadata", &tested_name_mask}, {"spec", NULL},
-	{"status", &tested_status_mask});
+JSON_MASK(tested_group_mask, {"metadata", &tested_name_mask}, {"spec", NULL}, {"status", NULL});
 JSON_MASK(tested_data_mask, {"LogicalPool", NULL});
 JSON_MASK(tested_device_mask, {"pool", NULL}, {"data", &tested_data_mask});
 JSON_MASK(tested_devices_mask, {"devices", &tested_device_mask});
@@ -243,6 +277,10 @@ int test_sample_read(struct test_sample *ret, struct err *err)
 			.mask = &tested_group_mask,
 			.each = note_cluster_config,
 			.ctx = ret},
+		[TEST_NETWORKS] = {.path = PATH_NETWORKS,
+			.mask = &tested_group_mask,
+			.each = note_network_object,
+			.ctx = ret},
 		[TEST_NODE_CONFIGS] = {.path = PATH_NODE_CONFIGS,
 			.mask = &tested_config_mask,
 			.each = note_node_config,
@@ -255,7 +293,8 @@ int test_sample_read(struct test_sample *ret, struct err *err)
 	relay_read_lists(&lists[TEST_NODE_CONFIGS], 1);
 	for (int i = 0; rc == 0 && i < N_TEST_LISTS; i++)
 		if (lists[i].err.kind != ERR_NONE &&
-			(i != TEST_CLUSTER_CONFIGS || lists[i].err.kind != ERR_NOT_FOUND)) {
+			((i != TEST_CLUSTER_CONFIGS && i != TEST_NETWORKS) ||
+				lists[i].err.kind != ERR_NOT_FOUND)) {
 			*err = lists[i].err;
 			rc = -1;
 		}

@@ -32,6 +32,7 @@
 
 #define PATH_NODES           "/api/v1/nodes"
 #define PATH_CLUSTER_CONFIGS "/apis/cilium.io/v2alpha1/ciliumnetworkdriverclusterconfigs"
+#define PATH_NETWORKS        "/apis/netclaim.io/v1alpha1/networks"
 #define PATH_NODE_CONFIGS    "/apis/cilium.io/v2alpha1/ciliumnetworkdrivernodeconfigs"
 #define PATH_CLAIMS          "/apis/resource.k8s.io/v1/resourceclaims"
 #define PATH_DAEMON_SETS                                                                       \

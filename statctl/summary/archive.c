@@ -298,6 +298,7 @@ void archive_of_cluster(const char *driver_name, const char *only_node)
 	put_summary();
 	put_list("daemonsets", PATH_DAEMON_SETS, &plain_mask, driver_name);
 	put_list("clusterconfigs", PATH_CLUSTER_CONFIGS, &plain_mask, driver_name);
+	put_list("networks", PATH_NETWORKS, &plain_mask, driver_name);
 	put_list("nodeconfigs", PATH_NODE_CONFIGS, &plain_mask, driver_name);
 	put_list("nodes", PATH_NODES, &archived_node_mask, driver_name);
 	put_list("resourceslices", slices, &plain_mask, driver_name);

@@ -70,11 +70,16 @@ bool needs_node_configs(const struct cluster_facts *facts)
 	return facts->configs.n == 0;
 }
 
+static const char *kind_of(const struct cluster_config_facts *c)
+{
+	return c->is_network ? "Network" : "ClusterConfig";
+}
+
 static struct summary_part judge_complete_rollout(
 	const struct cluster_facts *facts, const struct cluster_config_facts *c)
 {
 	const int ready = c->selected - c->not_ready;
-	cleanup_free char *text = xasprintf("ClusterConfig %s is rolled out to %d node%s%s%s",
+	cleanup_free char *text = xasprintf("%s %s is rolled out to %d node%s%s%s", kind_of(c),
 		c->name, ready, plural((size_t)ready), *c->message ? "; " : "", c->message);
 
 	if (facts->deployments.is_read)
@@ -101,20 +106,24 @@ struct summary_part judge_rollout(
 			c->name);
 	if (!is_processed(c))
 		return in_progress(make_part(CHECK_NOT_MADE,
-			"the operator has not processed ClusterConfig %s yet", c->name));
-	if (c->selected == 0)
+			"the operator has not processed %s %s yet", kind_of(c), c->name));
+	if (c->selected == 0 && !(c->is_network && c->state == ROLLOUT_STOPPED))
 		return make_part(CHECK_NOT_MADE,
-			"ClusterConfig %s selects no node: check its nodeSelector", c->name);
+			"%s %s selects no node: check its nodeSelector", kind_of(c), c->name);
 	if (c->state == ROLLOUT_COMPLETE)
 		return judge_complete_rollout(facts, c);
 	if (c->state == ROLLOUT_STOPPED)
 		return make_part(
-			CHECK_BAD, "ClusterConfig %s is stopped: %s", c->name, message);
+			CHECK_BAD, "%s %s is stopped: %s", kind_of(c), c->name, message);
 	/* While its pod restarts, a node reports daemons as missing, and advises to enable them. */
 	daemons = judge_daemons(&facts->daemons);
 	if (daemons.is_in_progress)
 		message = "the rollout goes on when netclaim's pods have restarted";
 	check_verdict_fini(&daemons.verdict);
+	if (c->is_network)
+		return in_progress(
+			make_part(CHECK_NOT_MADE, "Network %s is being rolled out%s%s", c->name,
+				*message ? "; " : "", message));
 	return in_progress(make_part(CHECK_NOT_MADE,
 		"ClusterConfig %s was sent to %d of %d node%s%s%s", c->name, c->updated,
 		c->selected, plural((size_t)c->selected), *message ? "; " : "", message));
@@ -160,6 +169,11 @@ struct summary_parts judge_rollouts(const struct cluster_facts *facts)
 	LIST_FOR_EACH (const struct cluster_config_facts, c, &facts->configs)
 		if (!is_by_nodes || c->hidden)
 			LIST_ADD(&parts, judge_rollout(facts, c));
+		else if (c->is_network && !is_processed(c))
+			LIST_ADD(&parts,
+				make_part(CHECK_BAD,
+					"Network %s needs netclaim-operator, which is not installed: set the chart's value operator.enabled to true",
+					c->name));
 		else if (c->own_field && !is_processed(c))
 			LIST_ADD(&parts,
 				make_part(CHECK_BAD,

@@ -29,6 +29,7 @@ enum rollout_state { ROLLOUT_UNKNOWN, ROLLOUT_IN_PROGRESS, ROLLOUT_STOPPED, ROLL
 
 struct cluster_config_facts {
 	const char *name, *message;
+	bool is_network; /* it is a Network, which counts no updated nodes */
 	enum rollout_state state;
 	struct rec_int generation, observed_generation;
 	int selected, not_ready, updated; /* nodes */

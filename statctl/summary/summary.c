@@ -2,13 +2,14 @@
 /*
  * Reads the cluster's objects into the facts that judgement.c decides on, and encodes the result.
  *
- * The operator's status of a ClusterConfig has the rollout and the networks, and `helm test` reads the same. NodeConfigs are
+ * The operator's status of a ClusterConfig or Network has the rollout and the networks, and `helm test` reads the same. NodeConfigs are
  * read only where they are made by hand or by Cilium's operator, and netclaim's pods only if the DaemonSet has unready pods.
  * The plugin judges the users' pods, with the code of its command `pods`.
  */
 #include "statctl/summary/summary.h"
 
 #include "common/kube/objects/network_health.h"
+#include "common/kube/objects/network_object.h"
 #include "common/kube/objects/node_config.h"
 #include "common/kube/objects/own_fields.h"
 #include "common/record/json_member.h"
@@ -22,6 +23,7 @@ enum {
 	OF_DAEMON_SETS,
 	OF_OPERATOR,
 	OF_CLUSTER_CONFIGS,
+	OF_NETWORKS,
 	N_FIRST_LISTS,
 	OF_DAEMON_PODS = N_FIRST_LISTS,
 	OF_NODE_CONFIGS,
@@ -30,6 +32,7 @@ enum {
 
 struct reading {
 	struct cluster_facts facts;
+	json_t *configs; /* the ClusterConfigs, and the Networks in their form */
 	json_t *unready_nodes;
 	json_t *networks; /* of the NodeConfigs, by name, as network_health_judge() takes them */
 	json_t *failures; /* node -> node_failures_read(), if it has any */
@@ -107,7 +110,8 @@ static enum rollout_state read_rollout_state(const json_t *condition)
 								     : ROLLOUT_STOPPED;
 }
 
-static void read_cluster_config(struct cluster_facts *facts, const json_t *config)
+static void read_cluster_config(
+	struct cluster_facts *facts, const json_t *config, bool is_network)
 {
 	const json_t *status = json_object_get(config, "status"),
 		     *rollout = find_condition(status, CONDITION_ROLLOUT),
@@ -116,6 +120,7 @@ static void read_cluster_config(struct cluster_facts *facts, const json_t *confi
 
 	LIST_ADD(&facts->configs,
 		(struct cluster_config_facts){.name = object_name(config),
+			.is_network = is_network,
 			.message = text_at(rollout, "message"),
 			.state = read_rollout_state(rollout),
 			.generation = read_int(json_at(config, "metadata", "generation")),
@@ -124,8 +129,9 @@ static void read_cluster_config(struct cluster_facts *facts, const json_t *confi
 			.selected = number_at(status, "nodes", "selected"),
 			.not_ready = number_at(status, "nodes", "notReady"),
 			.updated = number_at(status, "nodes", "updated"),
-			.hidden = explain_hidden(
-				config, spec, "ClusterConfig", CONDITION_ROLLOUT),
+			.hidden = is_network ? nullptr
+					     : explain_hidden(config, spec, "ClusterConfig",
+						       CONDITION_ROLLOUT),
 			.own_field = xstrdup_opt(json_object_iter_key(json_object_iter(own)))});
 }
 
@@ -323,7 +329,16 @@ static void read_cluster(struct reading *r, struct relay_list lists[N_SUMMARY_LI
 	/* A cluster whose NodeConfigs are made by hand may lack the CRD of ClusterConfigs. */
 	facts->cluster_configs.is_read |= lists[OF_CLUSTER_CONFIGS].err.kind == ERR_NOT_FOUND;
 	JSON_FOR_EACH (config, lists[OF_CLUSTER_CONFIGS].items)
-		read_cluster_config(facts, config);
+		read_cluster_config(facts, config, false);
+	if (facts->cluster_configs.is_read && lists[OF_NETWORKS].err.kind != ERR_NOT_FOUND)
+		facts->cluster_configs = listing_of(&lists[OF_NETWORKS]);
+	(void)json_array_extend(r->configs, lists[OF_CLUSTER_CONFIGS].items);
+	JSON_FOR_EACH (network, lists[OF_NETWORKS].items) {
+		json_t *config = network_object_as_cluster_config(network);
+
+		read_cluster_config(facts, config, true);
+		(void)json_array_append_new(r->configs, config);
+	}
 
 	if (facts->daemons.ready < facts->daemons.wanted)
 		lists[OF_DAEMON_PODS].path = PATH_DAEMON_PODS;
@@ -346,6 +361,7 @@ static void reading_fini(struct reading *r)
 	free(r->facts.nodes.first_failure);
 	free(r->facts.nodes.first_silent);
 	free(r->facts.nodes.hidden);
+	json_decref(r->configs);
 	json_decref(r->unready_nodes);
 	json_decref(r->networks);
 	json_decref(r->failures);
@@ -353,7 +369,8 @@ static void reading_fini(struct reading *r)
 
 struct summary summary_make(void)
 {
-	struct reading r = {.unready_nodes = json_array(),
+	struct reading r = {.configs = json_array(),
+		.unready_nodes = json_array(),
 		.networks = json_object(),
 		.failures = json_object()};
 	struct relay_list lists[N_SUMMARY_LISTS] = {
@@ -361,6 +378,7 @@ struct summary summary_make(void)
 		[OF_OPERATOR] = {.path = PATH_OPERATOR, .mask = &status_only_mask},
 		[OF_CLUSTER_CONFIGS] = {.path = PATH_CLUSTER_CONFIGS,
 			.mask = &cluster_config_mask},
+		[OF_NETWORKS] = {.path = PATH_NETWORKS, .mask = &cluster_config_mask},
 		[OF_DAEMON_PODS] = {.mask = &readiness_mask,
 			.each = read_daemon_pod,
 			.ctx = &r},
@@ -381,7 +399,7 @@ struct summary summary_make(void)
 	if (needs_node_configs(&r.facts))
 		add_networks_of_nodes(&summary, &r);
 	else
-		add_networks_of_operator(&summary, &r.facts, lists[OF_CLUSTER_CONFIGS].items);
+		add_networks_of_operator(&summary, &r.facts, r.configs);
 	reading_fini(&r);
 	relay_lists_fini(lists, N_SUMMARY_LISTS);
 	return summary;

@@ -28,7 +28,9 @@ static RECORD(rec_entry, struct known_router, "router", NULL, "a router or gatew
 	REC_BOOL(struct known_router, is_router, "router", REC_OPTIONAL,
 		"it is the network's router"),
 	REC_BOOL(struct known_router, is_mistake, "mistake", REC_OPTIONAL,
-		"it is silent, although the address that it replaces answers"));
+		"it is silent, although the address that it replaces answers"),
+	REC_STR(struct known_router, heard_by, "heardBy", REC_OPTIONAL, MAX_TEXT, NULL,
+		"the parent and VLAN by which it has last answered the node's own probe"));
 
 static RECORD(rec_list, struct known_routers, "routers", NULL, "the list",
 	REC_RECS(struct known_routers, entries, "routers", REC_OPTIONAL, MAX_KNOWN_ROUTERS,
@@ -84,6 +86,7 @@ static size_t find_place(const struct known_routers *list, const struct known_ro
 bool known_routers_set(struct known_routers *list, const struct known_router *entry)
 {
 	size_t at = index_of(list, entry);
+	struct known_router copy;
 
 	if (at == list->entries.n)
 		at = find_place(list, entry);
@@ -92,8 +95,9 @@ bool known_routers_set(struct known_routers *list, const struct known_router *en
 		return false;
 	if (at == list->entries.n)
 		LIST_ADD(&list->entries, (struct known_router){});
+	rec_copy(&rec_entry, &copy, entry); /* it may borrow from the entry that it replaces */
 	rec_fini(&rec_entry, &list->entries.v[at]);
-	rec_copy(&rec_entry, &list->entries.v[at], entry);
+	list->entries.v[at] = copy;
 	return true;
 }
 

@@ -23,6 +23,7 @@ struct known_router {
 	/* The configuration names it, and it is silent for a pod that still hears the address which it replaces. This is the
 	 * proof that a change has cut pods off. It belongs to the network, so it outlasts these pods. */
 	struct rec_bool is_mistake;
+	char *heard_by; /* the way by which it has last answered a trial: statd/offer/reach.h */
 };
 
 struct known_routers {

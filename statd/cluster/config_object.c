@@ -256,6 +256,7 @@ static void forget_object(struct config_object *o)
 	free(take_ptr(o->uid));
 	free(take_ptr(o->spec));
 	json_decref(take_ptr(o->shortages));
+	strlist_fini(&o->avoided);
 	free(take_ptr(o->refused));
 	free(take_ptr(o->hidden));
 	set_fields(o, NULL);
@@ -281,6 +282,16 @@ void config_object_take_status(struct config_object *o, const json_t *object)
 	ip_set_sort(&o->in_use);
 }
 
+static void read_avoided(struct config_object *o, const char *text)
+{
+	cleanup_free char *copy = xstrdup_opt(text);
+	char *rest = copy;
+
+	strlist_fini(&o->avoided);
+	for (const char *name; (name = strsep(&rest, ","));)
+		strlist_add(&o->avoided, name);
+}
+
 static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
@@ -303,6 +314,7 @@ static void take_object(struct config_object *o, const json_t *object)
 	o->is_operators = is_written_by_operator(object);
 	json_decref(o->shortages);
 	o->shortages = shortages ? json_loads(shortages, 0, NULL) : NULL;
+	read_avoided(o, find_annotation(object, ANNOTATION_AVOIDED));
 	config_object_take_status(o, object);
 	if (check_fields(o, object))
 		return;

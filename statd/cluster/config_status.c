@@ -9,6 +9,7 @@
 #include "statd/cluster/config_status.h"
 
 #include "common/base/log.h"
+#include "common/kube/documents/json_hash.h"
 #include "common/record/json_member.h"
 
 #define MOMENT_MS   200   /* changes come several at a time */
@@ -102,12 +103,15 @@ static bool is_settled(struct config_status *r, const struct verdict *v)
 	return now_ms() - r->since_ms >= PATIENCE_MS;
 }
 
-/* Whether the status is new only in freed addresses, and these can still wait. */
+/* Whether the status is new only in freed addresses, or in the counts of networks that still have pods, and these can wait. */
 static bool waits_for_more(struct config_status *r, const struct verdict *v, const json_t *status)
 {
-	json_auto_t *rest = status && v->may_report_later ? json_deep_copy(status) : NULL;
+	json_auto_t *rest = json_copy((json_t *)(uintptr_t)status);
 
-	json_copy_member(rest, r->object->status, STATUS_IN_USE);
+	if (v->may_report_later)
+		json_copy_member(rest, r->object->status, STATUS_IN_USE);
+	if (json_has_same_keys(v->pods, json_object_get(r->object->status, STATUS_PODS)))
+		json_copy_member(rest, r->object->status, STATUS_PODS);
 	if (!json_equal(rest, r->object->status))
 		r->freed_until_ms = 0;
 	else if (!r->freed_until_ms)

@@ -684,7 +684,7 @@ static void read_service_addresses(const struct source *src, struct node_config 
 		read_spans(src, ANNOTATION_NODES, &to->node_addresses, &to->doubts);
 }
 
-int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
+[[nodiscard]] static int decode_with_paths(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err)
 {
 	struct source src = {.root = json_incref((json_t *)(uintptr_t)root), .written = root, .doc = doc};
@@ -698,11 +698,37 @@ int config_decode(const json_t *root, const struct doc *doc, const char *node_na
 	if (rc == 0 && find_annotation(root, ANNOTATION_RANGES))
 		ret->whole_ranges = json_loads(find_annotation(root, ANNOTATION_RANGES), 0, NULL);
 	json_decref(src.root);
-	if (rc == 0)
-		return 0;
-	(doc ? network_message_add_name : network_message_replace_paths)(json_object_get(root, "spec"), err);
-	config_fini(ret);
+	if (rc < 0)
+		config_fini(ret);
 	return rc;
+}
+
+int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
+	struct node_config *ret, struct err *err)
+{
+	if (decode_with_paths(root, doc, node_name, ret, err) == 0)
+		return 0;
+	if (doc)
+		network_message_add_name(json_object_get(root, "spec"), err);
+	else
+		(void)network_message_replace_paths(json_object_get(root, "spec"), err);
+	return -1;
+}
+
+char *config_find_mistake(const json_t *spec, char **ret_network)
+{
+	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION, "kind", CONFIG_KIND,
+		"metadata", "name", "node", "spec", json_is_object(spec) ? json_shared(spec) : json_object());
+	struct node_config config;
+	struct err err;
+
+	if (decode_with_paths(object, nullptr, nullptr, &config, &err) == 0) {
+		config_fini(&config);
+		return nullptr;
+	}
+	*ret_network = copy_of_text_at(network_message_replace_paths(spec, &err), "name");
+	str_sanitize(err.message);
+	return xstrdup(err.message);
 }
 
 json_t *config_long_form(const json_t *root)

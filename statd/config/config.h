@@ -71,6 +71,9 @@ struct node_config {
  * before, and after a failure. */
 [[nodiscard]] int config_decode(const json_t *root, const struct doc *doc, const char *node_name,
 	struct node_config *ret, struct err *err);
+/* Returns why a node would refuse this spec, or NULL. *ret_network then gets the name of the network that this is about,
+ * or NULL. The caller frees both. */
+char *config_find_mistake(const json_t *spec, char **ret_network);
 /* The same object without the shorthand spec.networks, the caller's; NULL: it is invalid. */
 json_t *config_long_form(const json_t *root);
 /* Parses the configuration in a file, which may have other objects, too. Of several configurations

@@ -72,7 +72,7 @@ static void set_message(struct err *err, const char *message)
 	err->sys = sys;
 }
 
-void network_message_replace_paths(const json_t *spec, struct err *err)
+const json_t *network_message_replace_paths(const json_t *spec, struct err *err)
 {
 	cleanup_buf struct buf text = BUF_INIT;
 	cleanup_free char *reworded = NULL;
@@ -98,9 +98,10 @@ void network_message_replace_paths(const json_t *spec, struct err *err)
 		}
 	}
 	if (!first)
-		return;
+		return nullptr;
 	reworded = with_own_fields(first, text.data);
 	set_message(err, reworded);
+	return first;
 }
 
 /* The caller frees the result; NULL if the message is about no network. */

@@ -13,8 +13,8 @@
 #include "common/base/err.h"
 #include "common/base/util.h"
 
-/* For a NodeConfig: the name replaces the path, as in "network lan: vlan: ...". */
-void network_message_replace_paths(const json_t *spec, struct err *err);
+/* For a NodeConfig: the name replaces the path, as in "network lan: vlan: ...". Returns the first such network, or NULL. */
+const json_t *network_message_replace_paths(const json_t *spec, struct err *err);
 /* For a file: the path stays, and the message ends with "[network lan]". */
 void network_message_add_name(const json_t *spec, struct err *err);
 void network_messages_add_names(const json_t *spec, struct strlist *messages);

@@ -62,7 +62,8 @@ static json_t *make_network(const struct verdict *v, const json_t *before, const
 	/* A network that became unavailable while the configuration stayed the same was not lost by a change. */
 	if (problem && (!*offered_with || str_equal(now, offered_with)))
 		offered_with = NULL;
-	return json_pack("{ss ss* ss*}", "name", name, "problem", problem, "offeredWith", offered_with);
+	return json_pack("{ss ss* ss* so*}", "name", name, "problem", problem, "offeredWith", offered_with, NETWORK_ROUTER_LOST,
+		strlist_has(&v->without_router, name) ? json_true() : NULL);
 }
 
 /* NULL if the node has no networks. */
@@ -141,6 +142,7 @@ static const struct {
 	{CONDITION_ADDRESSES, CONDITION_OTHER_HOSTS},
 	{CONDITION_HEALTHY, CONDITION_FAILURES},
 	{CONDITION_ACCEPTED, CONDITION_ROUTERS},
+	{NULL, STATUS_PODS},
 };
 
 static const json_t *owner_of_member(const json_t *status, size_t i)
@@ -164,6 +166,7 @@ void verdict_fini(struct verdict *v)
 	free(v->empty_pools);
 	json_decref(v->lacks);
 	json_decref(v->in_use);
+	json_decref(v->pods);
 	json_decref(v->wanted);
 	json_decref(v->waiting);
 	json_decref(v->other_hosts);
@@ -171,6 +174,7 @@ void verdict_fini(struct verdict *v)
 	json_decref(v->routers);
 	json_decref(v->networks);
 	json_decref(v->settings_ids);
+	strlist_fini(&v->without_router);
 }
 
 static char *describe_fallback(const json_t *last_good)
@@ -211,6 +215,8 @@ json_t *verdict_status(const struct verdict *v, const json_t *present, int64_t n
 		(void)json_array_append_new(conditions, make_addresses_condition(v, present, now_ms));
 	if (v->in_use)
 		(void)json_object_set(status, STATUS_IN_USE, v->in_use);
+	if (v->pods)
+		(void)json_object_set(status, STATUS_PODS, v->pods);
 	(void)json_array_append_new(conditions, make_networks_condition(v, present, now_ms));
 	(void)json_array_append_new(conditions, make_health_condition(v, present, now_ms));
 	(void)json_array_append_new(conditions, make_stalled_condition(v, status, present, now_ms));

@@ -10,7 +10,7 @@
  *
  * While its address ranges overlap with another node's there is a third one, AddressesUnique, which is false.
  * So is PoolsHaveDevices, while a pool takes no device of the node. NetworksOffered lists the node's networks.
- * For the operator the status also lists the addresses in use, and if it divides ranges of the node, the condition
+ * For the operator the status also lists the addresses in use and counts the pods of each network, and if it divides ranges of the node, the condition
  * PodsHaveAddresses reports whether a pod waits for one. NetworksHealthy is present and false while the networks of
  * running pods fail; it affects no other condition. Stalled, which Flux and Helm read, is present and true
  * while the spec cannot be applied without an administrator.
@@ -21,6 +21,7 @@
 #include <jansson.h>
 #include <stdint.h>
 
+#include "common/base/util.h"
 #include "common/kube/objects/node_config.h"
 
 struct verdict {
@@ -40,6 +41,7 @@ struct verdict {
 	const char *overlap; /* with whose address ranges the node's overlap; NULL: nobody's */
 	char *empty_pools;   /* why they are, which the owner of the verdict frees; NULL: none is */
 	json_t *in_use;      /* addresses, which the owner of the verdict frees; NULL: not known */
+	json_t *pods;        /* STATUS_PODS, the same */
 	bool may_report_later; /* the status differs from in_use only by freed addresses that no other node needs soon */
 	/* Subnets in which pods wait for an address, which the owner of the verdict frees; NULL: the operator
 	 * divides no ranges of this node. */
@@ -50,6 +52,7 @@ struct verdict {
 	json_t *failures;         /* CONDITION_FAILURES; NULL: the status keeps what it has */
 	json_t *routers;          /* CONDITION_ROUTERS; NULL: there are none */
 	json_t *networks;         /* name -> why it is not offered, or null; NULL: not known yet */
+	struct strlist without_router; /* those with NETWORK_ROUTER_LOST */
 	uint32_t devices_id;      /* a hash of the settings that decide which devices the pools have */
 	json_t *settings_ids;     /* network -> a hash of the settings of its pods, as text */
 	bool is_changing;         /* a change is being applied or tried, so there is nothing to report yet */

@@ -184,6 +184,7 @@ struct statd {
 	struct publisher publisher;
 	struct offer offer;
 	struct examples_of_node examples;
+	struct reach *reaches; /* offer/reach.h */
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
 	struct retry
 		space_retry; /* runs while the state directory is full, or a record is out of date */

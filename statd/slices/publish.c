@@ -54,6 +54,7 @@ void flaws_fini(struct flaws *flaws)
 {
 	HASH_FOR_EACH (struct flaw, flaw, flaws->flaws)
 		flaw_drop(flaws, flaw);
+	strlist_fini(&flaws->without_router);
 }
 
 static struct flaw *flaw_of(const struct flaws *flaws, const char *device)
@@ -298,6 +299,14 @@ static void mind_fronts(const struct flaws *flaws, const struct device_row *row,
 	ret->level = LOG_DEBUG;
 }
 
+static void mind_router(const struct flaws *flaws, struct placement *ret)
+{
+	if (!ret->pool || !strlist_has(&flaws->without_router, ret->pool))
+		return;
+	hide(ret, xstrdup(PUBLISH_NO_ROUTER));
+	ret->level = LOG_DEBUG;
+}
+
 static void mind_children(const struct tables *tables, const struct device_row *row, struct placement *ret)
 {
 	const char *child = ret->pool ? overlap_find_child(tables, row->device) : NULL;
@@ -342,6 +351,7 @@ static void place_alone(const struct tables *tables, const struct pool_list *poo
 	mind_children(tables, row, ret);
 	mind_parent(tables, row, ret);
 	mind_fronts(flaws, row, ret);
+	mind_router(flaws, ret);
 }
 
 static bool is_hidden(const struct tables *tables, const struct pool_list *pools,

@@ -24,7 +24,10 @@ struct flaws {
 	/* Pods could not get any device, or none that must be attached (statd/offer/offer.c). */
 	const char *no_kubelet; /* why no claim could be prepared, or NULL */
 	bool no_runtime;
+	struct strlist without_router; /* networks that other nodes serve better (statd/offer/reach.h) */
 };
+#define PUBLISH_NO_ROUTER                                                                      \
+	"its router answers other nodes but not this one, so it gets no new pods here: check the node's cable, and the VLANs of its port on the switch"
 #define PUBLISH_NO_COUNTERS                                                                    \
 	"the API server does not keep counters: it needs Kubernetes 1.35 or later, with the feature gate DRAPartitionableDevices"
 #define PUBLISH_NO_SHARES                                                                      \

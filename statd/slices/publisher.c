@@ -207,6 +207,24 @@ void publisher_withhold(struct publisher *p, const char *no_kubelet, bool no_run
 	wake(p);
 }
 
+void publisher_withdraw(struct publisher *p, const struct strlist *networks)
+{
+	struct strlist *before = &p->flaws.without_router;
+
+	if (p->stopped || strlist_has_same(before, networks))
+		return;
+	for (size_t i = 0; i < networks->n; i++)
+		if (!strlist_has(before, networks->v[i]))
+			LOG(WARN, NO_FIELDS, "network %s: " PUBLISH_NO_ROUTER, networks->v[i]);
+	for (size_t i = 0; i < before->n; i++)
+		if (!strlist_has(networks, before->v[i]))
+			LOG(INFO, NO_FIELDS, "network %s is no longer withdrawn for its router", before->v[i]);
+	strlist_fini(before);
+	strlist_add_all(before, networks);
+	annotate_all(p);
+	wake(p);
+}
+
 void publisher_stop(struct publisher *p)
 {
 	p->stopped = true;

@@ -41,6 +41,8 @@ void publisher_spec_changed(struct publisher *p);
 void publisher_features_changed(struct publisher *p);
 /* Sets the flaws of these names. */
 void publisher_withhold(struct publisher *p, const char *no_kubelet, bool no_runtime);
+/* Sets the flaw without_router. */
+void publisher_withdraw(struct publisher *p, const struct strlist *networks);
 /* Starts publication to this sink. Both tables must be complete. */
 void publisher_open(struct publisher *p, struct slice_sink *sink);
 /* Stops notifying the sink. */

@@ -5,6 +5,7 @@
 #include "common/kube/objects/cut_off.h"
 #include "common/record/json_member.h"
 #include "statd/offer/examples.h"
+#include "statd/offer/reach.h"
 #include "statd/reconfigure/empty_pools.h"
 #include "statd/reconfigure/reconfigure.h"
 #include "statd/status/address_notes.h"
@@ -41,7 +42,7 @@ static bool is_reported_as_applied(const struct config_object *o)
  * NoAddresses. */
 static void judge_pods(struct statd *s, bool lacks_more, struct lacks *to, struct verdict *ret)
 {
-	if (!is_reported_as_applied(&s->cluster.object) && pods_await_judgement(s)) {
+	if (!is_reported_as_applied(&s->cluster.object) && (pods_await_judgement(s) || reach_awaits_trial(s))) {
 		(void)lacks_add(to, LACK_INSPECTING, NULL, NULL, "running pods are being updated and inspected");
 		if (lacks_more)
 			return;
@@ -101,6 +102,7 @@ void judge_config(void *ctx, struct verdict *ret)
 	judge_addresses(s, ret);
 	judge_failing_pods(s, ret);
 	judge_known_routers(s, ret);
+	reach_review(s);
 	judge_networks(s, ret);
 	reconfigure_notes(s, &lacks);
 	n_lasting = lacks.n;

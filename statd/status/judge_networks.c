@@ -4,8 +4,10 @@
 #include "common/base/siphash.h"
 #include "common/kube/documents/json_hash.h"
 #include "common/kube/objects/node_config.h"
+#include "common/record/json_member.h"
 #include "statd/addresses/pool_subnets.h"
 #include "statd/offer/examples.h"
+#include "statd/offer/reach.h"
 #include "statd/reconfigure/empty_pools.h"
 
 static enum peer_role role_of(const struct network *network)
@@ -55,6 +57,8 @@ static char *why_not_offered(const struct statd *s, const struct network *networ
 	const struct peer *manager = &s->peers.peer[role_of(network)];
 	char *reason;
 
+	if (strlist_has(&s->publisher.flaws.without_router, network->name))
+		return xstrdup(PUBLISH_NO_ROUTER);
 	if (!manager->conn)
 		return xasprintf("%s is not running", peer_role_name(role_of(network)));
 	LIST_FOR_EACH (const struct lack, lack, &manager->lacks)
@@ -137,6 +141,29 @@ char *why_network_is_unavailable(const struct statd *s, const struct network *ne
 	return problem;
 }
 
+/* The operator removes a network from all nodes if none has a pod of it. So there is no count until all claims are known. */
+static json_t *count_pods(const struct statd *s)
+{
+	json_auto_t *claims = json_object();
+	json_t *counts;
+
+	if (!s->cluster.object.is_operators || s->has_unreadable || s->broken.n > 0)
+		return nullptr;
+	counts = json_object();
+	FOR_EACH_ALLOC_ROW (row, &s->tables)
+		if (row->logical_pool)
+			(void)json_object_set_new(
+				json_get_or_add(claims, row->logical_pool, json_object),
+				row->claim_uid, json_true());
+	/* A NodeConfig from a backup may lack the network of a pod. */
+	JSON_FOR_EACH_MEMBER (key, uids, claims)
+		if (LIST_FIND(&s->config.spec.networks, name, key) ||
+			!pool_find(&s->config.spec.pools, key))
+			(void)json_object_set_new(
+				counts, key, json_integer((json_int_t)json_object_size(uids)));
+	return counts;
+}
+
 void judge_networks(const struct statd *s, struct verdict *ret)
 {
 	if (!s->ready)
@@ -144,6 +171,7 @@ void judge_networks(const struct statd *s, struct verdict *ret)
 	ret->networks = json_object();
 	if (s->config.spec.networks.n == 0)
 		return;
+	ret->pods = count_pods(s);
 	ret->devices_id = devices_id(&s->config);
 	ret->settings_ids = json_object();
 	LIST_FOR_EACH (const struct network, network, &s->config.spec.networks) {
@@ -153,5 +181,7 @@ void judge_networks(const struct statd *s, struct verdict *ret)
 			problem ? json_string(problem) : json_null());
 		(void)json_object_set_new(ret->settings_ids, network->name,
 			settings_id(&s->config.spec, network));
+		if (reach_is_lost(s, network->name))
+			strlist_add(&ret->without_router, network->name);
 	}
 }

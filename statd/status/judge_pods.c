@@ -4,6 +4,7 @@
 #include "common/kube/objects/cut_off.h"
 #include "statd/claims/failure.h"
 #include "statd/config/title.h"
+#include "statd/offer/reach.h"
 #include "statd/plan/claim_outdated.h"
 #include "statd/state_machine/queue.h"
 #include "statd/upkeep/findings.h"
@@ -87,6 +88,14 @@ static void judge_pool(const struct statd *s, const struct pool *pool, struct la
 
 void judge_cut_off_pods(const struct statd *s, struct lacks *to)
 {
-	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools)
-		judge_pool(s, pool, to);
+	LIST_FOR_EACH (const struct pool, pool, &s->config.spec.pools.pools) {
+		cleanup_free char *of_way = reach_describe_mistake(s, pool->name);
+
+		if (of_way)
+			(void)lacks_add(to, LACK_CUT_OFF, pool->name, "1",
+				"network %s has no router for new pods: %s", pool->name,
+				of_way);
+		else
+			judge_pool(s, pool, to);
+	}
 }

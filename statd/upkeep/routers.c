@@ -233,6 +233,7 @@ bool routers_make_known(const struct alloc_row *row, const struct link_findings 
 
 		entry.is_router.v = entry.is_router.set =
 			is_router || (old && old->is_router.v);
+		entry.heard_by = old ? old->heard_by : NULL;
 		former = is_router ? find_former_router(row, &entry, known) : NULL;
 		if (former)
 			former->is_router = (struct rec_bool){};

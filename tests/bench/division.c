@@ -15,6 +15,14 @@
 #include "operatord/writes/ledger_plan.h"
 #include "operatord/status/rollout.h"
 
+#ifdef FOR_EACH_SUPPLY
+#define SUPPLY(row, i)  ((row)->variant->supplies.v[i])
+#define N_NETWORKS(row) ((row)->variant->supplies.n / 2)
+#else /* the last release */
+#define SUPPLY(row, i)  (&(row)->owner->spec.supplies[i])
+#define N_NETWORKS(row) ((row)->owner->spec.n_entries)
+#endif
+
 #define SMALLEST 1250
 #define TIMES    5
 #define REPORTS  200
@@ -83,9 +91,9 @@ static json_t *node_config_of(const struct row *row, struct ip_span span, uint64
 	char in_use[IP_SPAN_TEXT_SIZE];
 
 	span.last = ip_after(span.first, n_pods - 1);
-	for (size_t i = 0; i < row->owner->spec.n_entries; i++)
+	for (size_t i = 0; i < N_NETWORKS(row); i++)
 		(void)json_array_append_new(
-			networks, json_pack("{ss}", "name", row->owner->spec.entries[i].name));
+			networks, json_pack("{ss}", "name", SUPPLY(row, 2 * i)->pool));
 	return json_pack("{s{ss si} so s{si s[s*] s[{ss ss} {ss ss} {ss ss} {ss ss so}]}}",
 		"metadata", "name", row->name, "generation", 1, "spec",
 		variant_render(row->variant, &row->holding.part), "status",
@@ -103,15 +111,14 @@ static void install(struct cluster *c)
 	decide(c);
 	write_ledger(c);
 	FOR_EACH_NODE (row, &c->w) {
-		if (row->step != STEP_CREATE ||
-			row->holding.part.n < 2 * row->owner->spec.n_entries)
+		if (row->step != STEP_CREATE || row->holding.part.n < 2 * N_NETWORKS(row))
 			abort();
 		(void)tell(c, SOURCE_OBJECTS, node_config_of(row, row->holding.part.v[0], 0));
 		if (++n % WRITES == 0)
 			decide(c);
 	}
 	decide(c);
-	if (!rollout_is_complete(c->w.configs))
+	if (c->w.configs->tally.applied < HASH_COUNT(c->w.rows))
 		abort();
 }
 
@@ -139,8 +146,8 @@ struct growth {
 /* Pods take all IPv4 addresses that the node has of one network, so that its part grows. */
 static struct growth fill_part(struct cluster *c, const struct row *row, size_t network)
 {
-	cleanup_ip_set struct ip_set own = ip_set_common(
-		&row->holding.part, &row->owner->spec.supplies[2 * network].ranges);
+	cleanup_ip_set struct ip_set own =
+		ip_set_common(&row->holding.part, &SUPPLY(row, 2 * network)->ranges);
 	const uint64_t n_pods = ip_set_count(&own);
 	json_t *report = node_config_of(row, own.v[0], n_pods);
 	const uint64_t begun = cpu_ns();
@@ -165,8 +172,7 @@ static struct growth fill_parts(struct cluster *c)
 	struct growth sum = {};
 
 	for (size_t i = 0; i < GROWTHS; i++, row = row->hh.next) {
-		const struct growth took =
-			fill_part(c, row, i * 7 % row->owner->spec.n_entries);
+		const struct growth took = fill_part(c, row, i * 7 % N_NETWORKS(row));
 
 		sum.report_ns += took.report_ns;
 		sum.all_ns += took.all_ns;

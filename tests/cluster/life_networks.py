@@ -8,6 +8,8 @@ from life_wire import OF_NODES, SEGMENT_OF
 # The name says which kind a network is. The others have an ordinary range.
 FIXED, STATEFUL, PROBED = "dns", "db", "iot"
 NAMES = ("lan", "store", PROBED, FIXED, STATEFUL)
+OF_TEAMS = ("store", PROBED, FIXED)  # each is a Network; the others are in the ClusterConfig
+NEW = "typo"  # the network of the mistake "new network"
 REPLICAS = 3
 LINKS = ("eth0", "eth1", "eth2")  # of every node
 RARE_LINK = "eth3"  # of one node
@@ -57,15 +59,16 @@ def entry_of(name, network, namespace, range_in=None):
     return entry | {"subnet": subnet} | addresses
 
 
-def entries_of(networks, namespace, mistake=None, where=None):
-    """The field `networks` of a spec, with one of MISTAKES in the network `where`."""
+def entries_of(networks, namespace, mistakes):
+    """The entry of each network, by its name. mistakes has one of MISTAKES for some names."""
     entries = {name: entry_of(name, network, namespace) for name, network in networks.items()}
-    if mistake == "new network":
-        entries["typo"] = entry_of("typo", Network("eth0", "10.40.0", 10, 20), namespace, "10.41.0")
-    elif mistake == "range":
-        entries[where] = entry_of(where, networks[where], namespace, "10.41.0")
-    elif mistake == "mode":
-        entries[where]["mode"] = "misspelt"
-    elif mistake:
-        entries[where]["parent"] = {"missing parent": "eth9", "rare parent": RARE_LINK}[mistake]
-    return list(entries.values())
+    for name, mistake in mistakes.items():
+        if mistake == "new network":
+            entries[NEW] = entry_of(NEW, Network("eth0", "10.40.0", 10, 20), namespace, "10.41.0")
+        elif mistake == "range":
+            entries[name] = entry_of(name, networks[name], namespace, "10.41.0")
+        elif mistake == "mode":
+            entries[name]["mode"] = "misspelt"
+        else:
+            entries[name]["parent"] = {"missing parent": "eth9", "rare parent": RARE_LINK}[mistake]
+    return entries

@@ -5,12 +5,13 @@
 - A pod that starts answers in the segment of its network, at an address of today's range. It goes
   on answering there while it runs.
 - A pod starts unless may_wait() knows a cause. A mistaken change is no cause after a boot.
+- A removed network is served while a pod has it, and goes after its last pod.
 - After a boot a pod has its old address, if that address has been its network's all the time.
 
 The objects of the API server only say when to look, and why a pod may wait.
 """
 
-from life_networks import STATEFUL, addresses_for
+from life_networks import OF_TEAMS, STATEFUL, addresses_for
 from operator_netclaim import NODES, condition_of
 from played_nodes import part_of, span
 from procs import wait_for
@@ -57,12 +58,10 @@ def wait_settled(walk):
 def unsettled(walk):
     for machine in walk.running_nodes():
         machine.why_not_serving()  # a node runs its configuration only with a kubelet
-    if walk.operatord:
-        config, wanted = walk.config(), "Stopped" if walk.specs[1:] else "Complete"
-        found = is_current(config) and condition_of(config["status"], "RolledOut")
-        if not found or found["reason"] != wanted:
-            yield f"the rollout is not {wanted}: {found}"
     configs = {found["metadata"]["name"]: found for found in walk.cluster.items(NODES)}
+    if walk.operatord:
+        yield from follow_removals(walk, configs.values())
+        yield from unsettled_rollouts(walk)
     for name, machine in walk.nodes.items():
         if name not in configs or (machine.is_on and not is_current(configs[name])):
             yield f"{name} has not reported"
@@ -72,13 +71,41 @@ def unsettled(walk):
             )
 
 
+def follow_removals(walk, configs):
+    """Forgets the removed networks that no node has, and yields those that should be gone."""
+    served = {name for found in configs for name in parents_of(found["spec"].get("networks", ()))}
+    for name in walk.leaving():
+        pods = [p for machine in walk.nodes.values() for p in machine.pods if p.network == name]
+        holders = [pod.name for pod in pods if pod.sandbox or pod.keeps_address]
+        if name not in served:
+            assert not holders, f"{name} is removed under {holders}"
+            del walk.in_force[name]
+        elif not pods and len(walk.running_nodes()) == len(walk.nodes):
+            yield f"{name} has no pod, and is still served"
+
+
+def unsettled_rollouts(walk):
+    for found in walk.objects():
+        name = found["metadata"]["name"]
+        own = {name} if name in OF_TEAMS else {*walk.in_force, *walk.mistakes} - {*OF_TEAMS}
+        causes = {"Stopped": walk.mistakes.keys(), "InUse": walk.leaving()}
+        wanted = [reason for reason, names in causes.items() if own & names] or ["Complete"]
+        condition = is_current(found) and condition_of(found["status"], "RolledOut")
+        if not condition or condition["reason"] not in wanted:
+            yield f"the rollout of {name} is not {wanted}: {condition}"
+
+
 def faults_of(walk, machine, spec):
     """Of a NodeConfig that the operator has had time to write."""
     parents = parents_of(spec.get("networks", ()))
-    if parents not in map(parents_of, walk.specs):
+    if parents.keys() != walk.in_force.keys() or any(
+        parent not in walk.parents[name] for name, parent in parents.items()
+    ):
         yield f"has neither the last good networks nor those of a later change: {parents}"
-    if (not machine.is_on or machine in walk.booted) and lost_networks(walk, machine, spec):
-        yield f"is not set back to the last good networks: {parents}"
+        return
+    for name in lost_networks(walk, machine, spec):
+        if not machine.is_on or machine in walk.booted[name]:
+            yield f"is not set back to the last good version of {name}"
     of_others = {pod.host.address for pod in walk.pods() if pod.sandbox and pod.node is not machine}
     for name, network in walk.in_force.items():
         part = part_of(spec, name)
@@ -105,6 +132,8 @@ def start_pods(walk):
     started = []
 
     def stuck():
+        if walk.operatord and walk.leaving():
+            wait_settled(walk)
         for machine in walk.running_nodes():
             started.extend(p for p in machine.pods if not p.sandbox and machine.try_to_start(p))
         waiting = (p for machine in walk.running_nodes() for p in machine.pods if not p.sandbox)

@@ -41,6 +41,7 @@ class Chooser:
         self.node_numbers = itertools.count(len(NODES) + 1)
         self.networks, self.nodes, self.pods = dict(FIRST_NETWORKS), list(NODES), {}
         self.off = self.cordoned = self.backup = None  # at most one node is off, and one cordoned
+        self.removed = {}  # their pods may keep them in force
         self.has_operator = True
         self.is_pending = False  # the operator has not seen a good change
         self.is_mistaken = self.has_deleted_node = False
@@ -64,18 +65,20 @@ class Chooser:
     def any_network(self):
         return self.rng.choice(list(self.networks))
 
-    # --- the ClusterConfig
+    # --- the ClusterConfig and the Networks
 
     def _changed(self):
-        self.is_pending, self.is_mistaken = not self.has_operator, False
+        self.is_pending = not self.has_operator
 
     def _change(self, name, network):
         self.networks[name] = network
+        self.removed.pop(name, None)
         self._changed()
         yield "change", name, *network
 
     def _place(self, name, parent):
-        used = {(network.subnet, network.first // BLOCK) for network in self.networks.values()}
+        served = [*self.networks.values(), *self.removed.values()]
+        used = {(network.subnet, network.first // BLOCK) for network in served}
         blocks = itertools.product(SUBNETS[SEGMENT_OF[parent]], (1, 2, 3))
         subnet, block = self.rng.choice([block for block in blocks if block not in used])
         size = {FIXED: 1, STATEFUL: REPLICAS}.get(name) or self.rng.choice((6, 16))
@@ -90,7 +93,7 @@ class Chooser:
     def remove(self):
         if len(self.networks) > 3:
             name = self.any_network()
-            del self.networks[name]
+            self.removed[name] = self.networks.pop(name)
             self._changed()
             yield "remove", name
 
@@ -132,6 +135,7 @@ class Chooser:
 
     def correct(self):
         if self.is_mistaken:
+            self.is_mistaken = False
             self._changed()
             yield ("correct",)
 
@@ -247,6 +251,8 @@ class Chooser:
         what = self.rng.choice([*((one,) for one in BACKED_UP), BACKED_UP])
         networks, pods = self.backup
         if "config" in what:
+            served = self.removed | self.networks
+            self.removed = {name: kept for name, kept in served.items() if name not in networks}
             self.networks = dict(networks)
             self._changed()
         if "claims" in what:

@@ -6,16 +6,28 @@ life_steps.py chooses the steps, and life_rules.py says what must hold after eac
 
 import contextlib
 import dataclasses
+import itertools
 import time
 
 import life_rules
 import netclaim as nc
 from cluster_netclaim import RESOURCE
-from life_networks import LINKS, RARE_LINK, STATEFUL, Network, addresses_for, entries_of, is_probed
+from controlplane import MERGE_PATCH
+from life_networks import (
+    LINKS,
+    NEW,
+    OF_TEAMS,
+    RARE_LINK,
+    STATEFUL,
+    Network,
+    addresses_for,
+    entries_of,
+    is_probed,
+)
 from life_node import CORDON, Machine, Pod
 from life_steps import AGENT, FIRST_NETWORKS, NODES
 from life_wire import SUBNETS, Segment
-from operator_netclaim import CONFIGS, LEDGER, LEDGER_AND_PAGES, OperatorNetclaim
+from operator_netclaim import CONFIGS, LEDGER, LEDGER_AND_PAGES, NETWORKS, OperatorNetclaim
 from operator_netclaim import NODES as NODE_CONFIGS
 from procs import wait_for
 
@@ -23,6 +35,7 @@ CONFIG = f"{CONFIGS}/all"
 RELEASE = "netclaim-release-node"
 OPERATOR_OPTIONS = "--max-unavailable", 1, "--silence", 60, "--lease-duration", 60
 LOG_LINES = 60
+STEPS_OF_ONE_NETWORK = {"change": 1, "remove": 1, "mistake": 2}  # the position of its name
 
 
 @dataclasses.dataclass
@@ -50,14 +63,17 @@ class Walk(contextlib.ExitStack):
         self.namespace = cluster.make_namespace()
         self.segments, self.nodes = {}, {}
         self.deleted = None  # a machine whose Node is deleted, and whose pods may still run
-        self.networks = dict(FIRST_NETWORKS)  # of the ClusterConfig, without its mistake
-        self.in_force = {}  # the last good networks that the operator has seen
-        self.specs = []  # the entries of these, and of each mistaken change since
-        self.unseen = None  # a change for the operator: its entries, and whether it is mistaken
-        self.booted = set()  # the machines that have booted since the operator saw a change
+        self.networks = dict(FIRST_NETWORKS)  # as declared, without their mistakes
+        self.mistakes = {}  # by the name of the network
+        self.written = {}  # the entries that the objects have
+        self.seen = {}  # those that the operator has seen
+        self.in_force = {}  # the last good networks; a removed one stays while it is served
+        self.parents = {}  # of each: the last good parent, and those of the mistakes since
+        self.booted = {}  # of each: the machines that have booted since the operator saw a change
         self.with_old_claims = set()  # the machines whose claims were restored since their boot
         self.backup = Backup(self.networks, [], [], {})
         self.ended = []  # pods of the backup that have ended; their objects wait for a restore
+        self.numbers = itertools.count()
         self.returned = []  # those that are restored; a kubelet sees them after its next boot
 
     def run(self, steps, title):
@@ -67,8 +83,7 @@ class Walk(contextlib.ExitStack):
             for step in steps:
                 done.append(step)
                 began = time.monotonic()
-                getattr(self, step[0])(*step[1:])
-                self._judge()
+                self._take(step)
                 print(f"{len(done)}: {step}: {time.monotonic() - began:.1f} s")
         except Exception as e:
             e.add_note(f"{title}, at the last of these steps:")
@@ -88,43 +103,70 @@ class Walk(contextlib.ExitStack):
         self.start_operator()
         self._judge()
 
+    def _take(self, step):
+        """A step of one network must not disturb the pods of the others, old or new."""
+        position = STEPS_OF_ONE_NETWORK.get(step[0])
+        others = sorted(self.networks.keys() - {step[position]}) if position else []
+        with contextlib.ExitStack() as stack:
+            for name, segment in self.segments.items():
+                pods = (p for p in self.pods() if p.sandbox and p.segment == name)
+                hosts = [pod.host for pod in pods if pod.network in others]
+                stack.enter_context(segment.losing_nothing(hosts))
+            getattr(self, step[0])(*step[1:])
+            self._judge()
+        if others := [name for name in others if name != STATEFUL]:
+            number, machines = next(self.numbers), self.running_nodes()
+            name, node = f"{AGENT}-new-{number}", machines[number % len(machines)].node
+            self.create(name, others[number % len(others)], node)
+            self._judge()
+            self.delete(name)
+
     def _judge(self):
         self._settle()
         life_rules.start_pods(self)
 
     def _settle(self):
-        if self.operatord and self.unseen:
-            self._follow(*self.unseen)
-            self.unseen = None
+        if self.operatord:
+            self._follow()
         life_rules.wait_settled(self)
 
-    def _follow(self, entries, is_mistaken):
-        """The operator sees a change."""
-        self.booted.clear()
-        if is_mistaken:
-            self.specs.append(entries)
-            return
+    def _follow(self):
+        """The operator sees the changes."""
+        for name, entry in self.written.items():
+            if name == NEW or entry == self.seen.get(name):
+                continue
+            self.booted[name] = set()
+            if name not in self.mistakes:
+                self._put_in_force(name, self.networks[name])
+            self.parents[name].add(entry.get("parent", "eth0"))
+        self.seen = dict(self.written)
+
+    def _put_in_force(self, name, new):
+        old = self.in_force.get(name)
         for pod in self.pods():
-            old, new = self.in_force.get(pod.network), self.networks.get(pod.network)
-            is_same = old and new and old.segment == new.segment
-            if not (is_same and pod.claimed in addresses_for(pod, new)):
+            is_same = old and old.segment == new.segment
+            if pod.network == name and not (is_same and pod.claimed in addresses_for(pod, new)):
                 pod.keeps_address = False
-        self.in_force, self.specs = dict(self.networks), [entries]
+        self.in_force[name], self.parents[name] = new, set()
         for segment in self.segments.values():
             segment.set_printer(None)  # a network that sends no probes may have its address now
+
+    def leaving(self):
+        """The networks that the operator serves only for their pods."""
+        return self.in_force.keys() - self.seen.keys()
 
     def _print_state(self):
         for pod in self.pods():
             print(pod.name, pod.node.node, pod.host, "runs" if pod.sandbox else pod.refusal)
-        for found in self.cluster.get(CONFIG), *self.cluster.items(NODE_CONFIGS):
+        for found in *self.objects(), *self.cluster.items(NODE_CONFIGS):
             print(as_exported(found), found.get("status"))
         print(self.operator.ledger())
         for name, machine in self.nodes.items():
             for process, log in machine.procs.logs():
                 print(f"--- {name}: {process}", *log.splitlines()[-LOG_LINES:], sep="\n")
 
-    def config(self):
-        return self.cluster.get(CONFIG)
+    def objects(self):
+        return [self.cluster.get(CONFIG), *self.cluster.items(NETWORKS)]
 
     def running_nodes(self):
         return [machine for machine in self.nodes.values() if machine.is_on]
@@ -133,26 +175,53 @@ class Walk(contextlib.ExitStack):
         machines = [*self.nodes.values(), *filter(None, [self.deleted])]
         return [pod for machine in machines for pod in machine.pods]
 
-    # --- the ClusterConfig
+    # --- the ClusterConfig and the Networks
 
-    def _configure(self, mistake=None, where=None):
-        entries = entries_of(self.networks, self.namespace, mistake, where)
-        self.operator.patch(CONFIG, {"spec": {"spec": {"networks": entries}}})
-        self.unseen = entries, mistake is not None
+    def _configure(self):
+        entries = entries_of(self.networks, self.namespace, self.mistakes)
+        listed = [entry for name, entry in entries.items() if name not in OF_TEAMS]
+        self.operator.patch(CONFIG, {"spec": {"spec": {"networks": listed}}})
+        for name in OF_TEAMS:
+            if name in entries and name not in self.written:
+                self._end_deletion(name)
+            if name in entries:
+                self.operator.apply_network(entries[name])
+            elif name in self.written:
+                self.cluster.ok("DELETE", f"{NETWORKS}/{name}")
+        self.written = entries
+
+    def _end_deletion(self, name):
+        """A team that wants its deleted Network back removes the finalizer of the old object."""
+        change = {"metadata": {"finalizers": None}}
+        self.cluster.api("PATCH", f"{NETWORKS}/{name}", change, content_type=MERGE_PATCH)
+        self.seen.pop(name, None)
+        for pod in self.pods():
+            pod.keeps_address &= pod.network != name
 
     def mistake(self, kind, network):
-        """Replaces any earlier mistake."""
-        self._configure(kind, network)
+        """Replaces an earlier mistake of that network."""
+        self.mistakes[NEW if kind == "new network" else network] = kind
+        self._configure()
 
     def correct(self):
+        self.mistakes.clear()
         self._configure()
 
     def change(self, name, *fields):
         self.networks = self.networks | {name: Network(*fields)}
+        self.mistakes.pop(name, None)
         self._configure()
 
     def remove(self, name):
-        self.networks = {other: kept for other, kept in self.networks.items() if other != name}
+        self._replace_networks({n: kept for n, kept in self.networks.items() if n != name}, [name])
+
+    def _replace_networks(self, networks, corrected):
+        """A deleted Network keeps its spec, so a mistake is corrected first."""
+        for name in corrected:
+            self.mistakes.pop(name, None)
+        self._configure()
+        self._settle()
+        self.networks = networks
         self._configure()
 
     # --- pods
@@ -160,7 +229,7 @@ class Walk(contextlib.ExitStack):
     def create(self, name, network, node):
         """Does nothing if the node is not meant to offer the network now."""
         machine = self.nodes[node]
-        if network not in self.in_force or network in life_rules.lost_networks(self, machine):
+        if network not in self.seen or network in life_rules.lost_networks(self, machine):
             return
         self._make_template(network)
         spec = {"nodeSelector": {"kubernetes.io/hostname": node}}
@@ -236,7 +305,8 @@ class Walk(contextlib.ExitStack):
             self.with_old_claims.remove(machine)
             for pod in machine.pods:
                 pod.keeps_address = False
-        self.booted.add(machine)
+        for booted in self.booted.values():
+            booted.add(machine)
         machine.boot()
 
     def _power_off(self, node):
@@ -351,6 +421,8 @@ class Walk(contextlib.ExitStack):
     def restore(self, *what):
         """The operator is away while its own objects are replaced, and runs afterwards."""
         needs_restart = "ledger" in what or "node configs" in what
+        if "config" in what:
+            self._replace_networks(self.networks, [*self.mistakes])
         if needs_restart:
             self.stop_operator()
             for pod in self.pods():
@@ -373,7 +445,7 @@ class Walk(contextlib.ExitStack):
             for saved in self.backup.node_configs:
                 self.cluster.api("DELETE", f"{NODE_CONFIGS}/{saved['metadata']['name']}")
                 self.cluster.create(saved)
-            self.booted.clear()
+            self.booted = {name: set() for name in self.booted}
         if needs_restart:
             life_rules.wait_settled(self)
             self.start_operator()

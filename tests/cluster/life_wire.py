@@ -14,6 +14,7 @@ import itertools
 import select
 import socket
 import struct
+import threading
 
 import frames
 from nsfd import Netns
@@ -25,7 +26,7 @@ OF_NODES = "10.1.0"
 SEGMENT_OF = {"eth0": "office", "eth1": "storage", "eth2": "storage", "eth3": "storage"}
 ROUTER_MAC, PRINTER_MAC = "02:00:00:00:01:01", "02:00:00:00:01:02"
 ECHO_REQUEST, ECHO_REPLY = 8, 0
-RESEND_SECONDS = 0.2
+RESEND_SECONDS, PING_SECONDS, ANSWER_SECONDS = 0.2, 0.01, 5
 
 # A pod, or the printer.
 Host = collections.namedtuple("Host", "name address mac")
@@ -84,6 +85,27 @@ class Segment(contextlib.ExitStack):
             assert len(macs) == 1, f"{address} answers from {holders}"
         self._ping(hosts, seconds)
 
+    @contextlib.contextmanager
+    def losing_nothing(self, hosts):
+        """The router pings these hosts all the time, and each ping must be answered."""
+        is_over, lost = threading.Event(), []
+
+        def ping():
+            while hosts and not is_over.wait(PING_SECONDS):
+                left = {host.address: host for host in hosts}
+                self._ping_once(sock, left, ANSWER_SECONDS)
+                lost.extend(left.values())
+
+        with self._icmp_socket() as sock:
+            thread = threading.Thread(target=ping)
+            thread.start()
+            try:
+                yield
+            finally:
+                is_over.set()
+                thread.join()
+        assert not lost, f"these have lost a packet: {lost}"
+
     def _wait(self, silent, seconds):
         """silent: asks once more, and returns the hosts that have not answered yet."""
         left = []
@@ -124,22 +146,25 @@ class Segment(contextlib.ExitStack):
             self._wait(silent, seconds)
         return answers
 
+    def _icmp_socket(self):
+        with self._router.entered():
+            return socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
+
+    @staticmethod
+    def _ping_once(sock, left, seconds):
+        """Removes the addresses that answer from the dict, and returns the remaining hosts."""
+        request = struct.pack("!BxHI", ECHO_REQUEST, 0xFFFF - (ECHO_REQUEST << 8), 0)
+        for address in left:
+            with contextlib.suppress(OSError):  # the router has no route to other subnets
+                sock.sendto(request, (address, 0))
+        while left and (packets := list(received(sock, seconds))):
+            for packet in packets:
+                if packet[20] == ECHO_REPLY:
+                    left.pop(socket.inet_ntoa(packet[12:16]), None)
+        return left.values()
+
     def _ping(self, hosts, seconds):
         left = {host.address: host for host in hosts}
-        request = struct.pack("!BxHI", ECHO_REQUEST, 0xFFFF - (ECHO_REQUEST << 8), 0)
-
-        def silent():
-            for address in left:
-                with contextlib.suppress(OSError):  # the router has no route to other subnets
-                    sock.sendto(request, (address, 0))
-            while left and (packets := list(received(sock, RESEND_SECONDS))):
-                for packet in packets:
-                    if packet[20] == ECHO_REPLY:
-                        left.pop(socket.inet_ntoa(packet[12:16]), None)
-            return left.values()
-
         configure(self._router, "neighbor flush dev switch")
-        with self._router.entered():
-            sock = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
-        with sock:
-            self._wait(silent, seconds)
+        with self._icmp_socket() as sock:
+            self._wait(lambda: self._ping_once(sock, left, RESEND_SECONDS), seconds)

@@ -23,6 +23,8 @@ from procs import ROOT, wait_for
 ACCOUNT = ("kube-system", "netclaim-operator")
 ROOT_PATH = "/apis/cilium.io/v2alpha1"
 NODES, CONFIGS = f"{ROOT_PATH}/{NODE_CONFIGS}", f"{ROOT_PATH}/{CLUSTER_CONFIGS}"
+NETWORKS = "/apis/netclaim.io/v1alpha1/networks"
+CLASSES = "/apis/resource.k8s.io/v1/deviceclasses"
 LEASE = f"/apis/coordination.k8s.io/v1/namespaces/{ACCOUNT[0]}/leases/netclaim-operator"
 LEDGER = f"/api/v1/namespaces/{ACCOUNT[0]}/configmaps/netclaim-addresses"
 LEDGER_AND_PAGES = f"{LEDGER.rpartition('/')[0]}?labelSelector=app.kubernetes.io/name%3Dnetclaim-operator"
@@ -103,6 +105,15 @@ class OperatorNetclaim:
         if selector is not None:
             given["spec"]["nodeSelector"] = selector
         return self.cluster.create(given)
+
+    def apply_network(self, entry):
+        """entry is as in a list of networks."""
+        spec = {field: value for field, value in entry.items() if field != "name"}
+        if self.cluster.get(f"{NETWORKS}/{entry['name']}"):
+            change = [{"op": "replace", "path": "/spec", "value": spec}]
+            return self.cluster.ok("PATCH", f"{NETWORKS}/{entry['name']}", change, content_type="application/json-patch+json")
+        head = {"apiVersion": "netclaim.io/v1alpha1", "kind": "Network"}
+        return self.cluster.ok("POST", NETWORKS, head | {"metadata": {"name": entry["name"]}, "spec": spec})
 
     def make_node_config(self, name, spec):
         return self.cluster.create({"apiVersion": "cilium.io/v2alpha1", "kind": "CiliumNetworkDriverNodeConfig",
@@ -199,7 +210,9 @@ class OperatorNetclaim:
         return [call for call in found if call[1] == NODE_CONFIGS] if configs_only else found
 
     def clean(self):
-        for path in (CONFIGS, NODES):
+        for network in self.cluster.items(NETWORKS):
+            self.patch(f"{NETWORKS}/{network['metadata']['name']}", {"metadata": {"finalizers": None}})
+        for path in (CONFIGS, NETWORKS, NODES):
             self.cluster.delete_all(path)
         self.cluster.api("DELETE", LEASE)
         self.cluster.delete_all(LEDGER_AND_PAGES)

@@ -10,10 +10,10 @@ import ipaddress
 import json
 import subprocess
 
-from controlplane import MERGE_PATCH
 from operator_netclaim import CONFIGS, NODES, USER
 from procs import BUILD, wait_for
 
+JSON_PATCH = "application/json-patch+json"
 TAINT = {"key": "node.kubernetes.io/out-of-service", "effect": "NoExecute"}
 REFUSED = {"name": "refused", "mode": "vepa"}  # played nodes refuse it, as an older release might
 MISTAKE = {"name": "iot", "subnet": "10.40.0.0/24", "range": "10.41.0.10-10.41.0.20"}
@@ -32,7 +32,7 @@ def part_of(spec, name):
 
 def gateway_of(spec, name):
     [pool] = (p for p in spec["addressPools"] if p["name"] == name)
-    [gateway] = {each["gateway"] for each in pool["ranges"] + pool.get("subnets", [])}
+    [gateway] = {each.get("gateway") for each in pool["ranges"] + pool.get("subnets", [])}
     return gateway
 
 
@@ -61,6 +61,7 @@ class Machine:
     spec: dict = dataclasses.field(default_factory=dict)  # that it runs
     routers: tuple | None = None  # the gateways that answer its pods; None: all
     pods: list = dataclasses.field(default_factory=list)  # their addresses
+    network_of: dict = dataclasses.field(default_factory=dict)  # by these addresses
     waiting: list = dataclasses.field(default_factory=list)  # the networks of pods without one
 
     def networks(self):
@@ -76,13 +77,15 @@ class Machine:
         for name in asked:
             if unused := part_of(self.spec, name) - {*self.pods}:
                 self.pods.append(min(unused))
+                self.network_of[min(unused)] = name
             else:
                 self.waiting.append(name)
 
     def cut_off(self):
         """The condition Applied if its pods have a silent gateway."""
-        for name in self.networks() if self.pods and self.routers is not None else ():
-            if (gateway := gateway_of(self.spec, name)) not in self.routers:
+        used = {self.network_of[address] for address in self.pods} & self.networks().keys()
+        for name in sorted(used) if self.routers is not None else ():
+            if (gateway := gateway_of(self.spec, name)) not in (*self.routers, None):
                 lacks = [{"code": "pods-cut-off", "entry": name, "subject": str(len(self.pods))}]
                 message = f"network {name}: the gateway {gateway} is silent"
                 return condition("Applied", "PodsCutOff", message, lacks=lacks)
@@ -110,6 +113,7 @@ class Machine:
         self.spec = spec | {"networks": self.spec.get("networks", [])} if is_refused else spec
         self.start_waiting_pods()
         status = {"addressesInUse": sorted(self.pods), "conditions": self.conditions(is_refused)}
+        status["podsOfNetworks"] = dict(collections.Counter(map(self.network_of.get, self.pods)))
         return status | {"observedGeneration": config["metadata"]["generation"]}
 
 
@@ -161,10 +165,11 @@ class PlayedNodes(dict):
                 and self[name].is_reachable
                 and (status := self[name].answer(config)) != config.get("status")
             ):
-                change = {"metadata": {"uid": uid}, "status": status}
-                self.cluster.api(
-                    "PATCH", f"{NODES}/{name}/status", change, content_type=MERGE_PATCH
-                )
+                change = [
+                    {"op": "test", "path": "/metadata/uid", "value": uid},
+                    {"op": "add", "path": "/status", "value": status},
+                ]
+                self.cluster.api("PATCH", f"{NODES}/{name}/status", change, content_type=JSON_PATCH)
         owners = {}
         for name, machine in self.items():
             for address in set(machine.pods).union(

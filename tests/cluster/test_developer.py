@@ -10,7 +10,7 @@ import pytest
 import yaml
 
 from controlplane import MERGE_PATCH
-from helm_chart import helm_path
+from helm_chart import classes_of, helm_path
 from netclaim import DRIVER
 from plugin_desk import RBAC
 from plugin_scene import LAN, RESOURCE, Scene
@@ -70,6 +70,7 @@ class Developer(Scene):
         objects = rendered(VALUES)
         self.cluster.ok("DELETE", f"{RESOURCE}/deviceclasses/{LAN}")
         self.cluster.apply(*(found for found in objects if found["kind"] == "DeviceClass"))
+        self.cluster.apply(*classes_of(VALUES["networks"]))
         self.cluster.ok("POST", f"{RESOURCE}/deviceclasses", self.named(GPU, {}))
         self.publish(readers_in(objects))
 

@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """The commands of docs/installation.md with Helm 3 and 4, at an API server of their own."""
 
+import json
 import os
+import re
 import subprocess
 
 import pytest
@@ -55,6 +57,26 @@ def test_over_older_definitions(shell):
     assert networks(shell) == "lan"
     kept = shell("scripts/kept_values.py netclaim --namespace kube-system --set image.tag=1")
     assert kept == "image.repository, networks\n"
+    shell("helm uninstall netclaim --namespace kube-system")
+
+
+def test_a_change_applies_the_file_and_keeps_the_image(shell, tmp_path):
+    def pod():
+        text = shell("kubectl get daemonset netclaim --namespace kube-system -o json")
+        return json.loads(text)["spec"]["template"]
+
+    shell(
+        "helm install netclaim k8s --namespace kube-system -f k8s/lan/values.yaml "
+        "--set image.repository=example.com/netclaim,image.tag=mine,image.architectures={arm64} "
+        "--set imagePullSecrets[0].name=login,nodeConfig.clusterSubnets={10.0.0.0/8}"
+    )
+    before, path = pod(), tmp_path / "values.yaml"
+    path.write_text((ROOT / "k8s/lan/values.yaml").read_text())
+    command = re.search(r"^\t(helm upgrade .*)", (ROOT / "docs/networks.md").read_text(), re.M)[1]
+    for _ in range(2):
+        shell(command.replace("values.yaml", str(path)))
+        assert pod() == before
+    assert not shell("kubectl get ndcc netclaim -o jsonpath={.spec.spec.clusterSubnets}")
     shell("helm uninstall netclaim --namespace kube-system")
 
 

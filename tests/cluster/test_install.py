@@ -177,7 +177,7 @@ def test_watch_interval(seconds):
 
 
 def test_networks(cluster, tmp_path):
-    """The chart turns on what they need, and its classes are those that statctl prints."""
+    """The chart turns on what they need, and its templates name the classes that statctl prints."""
     networks = [{"name": "lan", "dhcp": True}, {"name": "1", "type": "sriov", "parent": "ens2f*", "vlan": 20, "parameters": {"interface": {"mtu": 9000}}}]
     values = {"networks": networks, "templateNamespaces": ["default"], "managers": {"sriov": False}, "nodeConfig": {"clusterSubnets": ["10.244.0.0/16"]}}
     (tmp_path / "values.json").write_text(json.dumps(values))
@@ -188,7 +188,8 @@ def test_networks(cluster, tmp_path):
     assert config["spec"]["spec"]["networks"] == networks and config["spec"]["spec"]["clusterSubnets"]
     text = "\n".join(map(json.dumps, [config, *of_kind["ResourceClaimTemplate"]]))
     printed = subprocess.check_output([BUILD / "statctl", "check", "--strict", "--expand", "-o", "json", "-"], input=text, text=True)
-    assert json.loads(printed)["items"][1:] == of_kind["DeviceClass"]
+    asked = [t["spec"]["spec"]["devices"]["requests"][0]["exactly"]["deviceClassName"] for t in of_kind["ResourceClaimTemplate"]]
+    assert [found["metadata"]["name"] for found in json.loads(printed)["items"][1:]] == asked
     install_operator(cluster)
     for found in config, json.loads(printed)["items"][0]:
         stored = cluster.ok("POST", "/apis/cilium.io/v2alpha1/ciliumnetworkdriverclusterconfigs?dryRun=All&fieldValidation=Strict", found)

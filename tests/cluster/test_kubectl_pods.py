@@ -89,7 +89,7 @@ def test_pods(cluster, node, plugin):
         for call in cluster.calls(USER, since)
         if (call.verb, call.code) == ("list", 200)
     ]
-    assert len(lists) == 8, " ".join(lists)  # a pod waits, so the ClusterConfigs are among them
+    assert len(lists) == 9, " ".join(lists)  # a pod waits, so ClusterConfigs and Networks too
     assert headings == HEADINGS
     assert [row[:5] for row in rows] == [
         ["limit", node.node, "fast-net", "-", "-"],

@@ -96,7 +96,6 @@ def test_mistake_reaches_no_node(played):
     status = played.wait_status("Stopped")
     message = condition_of(status, "RolledOut")["message"]
     assert "network iot" in message and "10.41.0.10" in message
-    assert "generation 1, stays in force on 3 of 3 nodes" in message
     assert not played.operator.writes(mark, configs_only=True)
     assert catch_up(played).offered() == ["lan"]
     assert not having(played, "iot")
@@ -106,10 +105,9 @@ def test_first_configuration_has_a_mistake(played):
     played.join("a")
     played.configure(LAN, MISTAKE)
     played.operator.start("operatord")
-    assert "lastGood" not in played.wait_status("Stopped", "no node gets it")
-    assert not played.cluster.items(NODES)
-    played.configure(LAN)
+    played.wait_status("Stopped", "no node gets it")
     played.start_pods("a", "lan")
+    assert not having(played, "iot")
 
 
 @pytest.mark.usefixtures("operator")

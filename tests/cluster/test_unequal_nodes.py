@@ -350,7 +350,7 @@ def test_status_and_helm_test(played, plugin):
     assert metric in played.operator.get("/metrics")
     assert wait_applied(played.operator, 30).returncode == 0
 
-    played.configure({"name": "misspelt", "parent": "eht0"})
+    played.configure(DNS, {"name": "misspelt", "parent": "eht0"})
     played.wait_status("Complete")
     done = wait_applied(played.operator, 2)
     assert done.returncode == 1 and "network misspelt is offered by no node" in done.stdout

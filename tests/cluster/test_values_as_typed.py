@@ -72,7 +72,7 @@ def test_defaults_of_a_release(helm, name, tmp_path):
     """helm upgrade --reuse-values uses them in the place of this chart's."""
     chart = shutil.copytree(K8S, tmp_path / "chart")
     (chart / "values.yaml").write_text(json.dumps(stored.load(name)))
-    assert "kind: DeviceClass" in rendered(helm, LAN, chart)
+    assert "kind: CiliumNetworkDriverClusterConfig" in rendered(helm, LAN, chart)
 
 
 @pytest.mark.parametrize(
@@ -130,12 +130,13 @@ def test_empty_filter_is_refused(helm):
 )
 def test_chart_accepts_what_a_node_accepts(helm, line):
     assert node_accepts(network_with(line))
-    assert "kind: DeviceClass" in rendered(helm, network_with(line))
+    assert "kind: CiliumNetworkDriverClusterConfig" in rendered(helm, network_with(line))
 
 
 def test_entries_of_one_name(helm):
     racks = [NETWORK | {"nodeSelector": {"rack": rack}} for rack in "aba"]
-    assert rendered(helm, json.dumps({"networks": racks[:2]})).count("kind: DeviceClass") == 1
+    values = {"networks": racks[:2], "templateNamespaces": ["default"]}
+    assert rendered(helm, json.dumps(values)).count("kind: ResourceClaimTemplate") == 1
     assert "two entries" in template(helm, json.dumps({"networks": racks})).stderr
 
 

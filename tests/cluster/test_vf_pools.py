@@ -11,8 +11,9 @@ import yaml
 import netclaim as nc
 from adapter_node import PEER
 from annotated_pods import KEY, TAKEN, Annotated, has_limits
-from helm_chart import helm_path
+from helm_chart import classes_of, helm_path
 from network_status_netclaim import NetworkStatus
+from operator_netclaim import CLASSES
 from plugin_desk import REAL_STATCTL, Desk
 from procs import BUILD, ROOT, wait_for
 from world import configure, reaches
@@ -27,10 +28,9 @@ def vlan(number, **more):
 
 
 def render(**values):
-    """Returns the DeviceClasses and policies of the chart's networks."""
+    """Returns the policies of the chart's networks, and their DeviceClasses for Multus."""
     argv = [helm_path("helm4"), "template", "netclaim", ROOT / "k8s", "--values=-"]
-    argv += ["--show-only=templates/networks.yaml"]
-    argv += ["--show-only=templates/multus.yaml"] if "multusAnnotation" in values else []
+    argv += ["--show-only=templates/networks.yaml", "--show-only=templates/multus.yaml"]
     text = subprocess.check_output(argv, input=json.dumps(values), text=True)
     return [found for found in yaml.safe_load_all(text) if found and "Config" not in found["kind"]]
 
@@ -55,6 +55,7 @@ def node(simulation, real_node, played, world):
     via = world.node.inside(*simulation.via)
     node.start_sriov("--sysfs-root", simulation.tree.path, via=via)
     played.wait(lambda: len(node.published()) == 8)
+    played.wait(lambda: all(cluster.get(f"{CLASSES}/{n['name']}.{nc.DRIVER}") for n in networks))
     node.annotated = annotated = Annotated(node, played, world, beside=False)
     annotated.installed = installed
     wait_for(lambda: has_limits(annotated.admit("old-10", dry=True)), 30, "the policy")
@@ -118,14 +119,15 @@ def test_network_status_of_a_pod_with_two_vfs_for_dpdk(node, procs, rundir):
     assert [port.mac.hex(":") for port in ports] == [entry["mac"] for entry in entries]
 
 
-def test_chart_and_statctl_make_the_same_classes():
+def test_operator_and_statctl_make_the_same_classes(played):
     networks = [vlan(20), vlan(21)]
-    config = nc.config({}, []) | {"spec": {"networks": networks}}
-    argv = [BUILD / "statctl", "check", "--expand", "-o", "json", "-"]
-    _, *classes = json.loads(subprocess.check_output(argv, input=json.dumps(config), text=True))[
-        "items"
-    ]
-    assert classes == render(networks=networks)
+    played.configure(*networks)
+    played.operator.start("operatord")
+    for printed in classes_of(networks):
+        path = f"{CLASSES}/{printed['metadata']['name']}"
+        made = played.wait(lambda path=path: played.cluster.get(path))
+        assert made["spec"] == printed["spec"]
+        assert printed["metadata"]["labels"].items() <= made["metadata"]["labels"].items()
 
 
 def test_networks_of_one_vf_pool_need_the_same_nodes(played):

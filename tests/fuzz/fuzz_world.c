@@ -9,6 +9,8 @@
 #include "operatord/division/division.h"
 #include "operatord/status/rollout.h"
 #include "operatord/status/status.h"
+#include "operatord/world/cells.h"
+#include "statd/config/config.h"
 #include "tests/fuzz/fuzz.h"
 
 static void take_event(struct world *w, const char *line, size_t len)
@@ -26,10 +28,11 @@ static void check(const struct world *w)
 {
 	for (const struct row *row = w->rows; row; row = row->hh.next) {
 		assert(!row->owner || row->is_node);
+		json_decref(row->owner ? row_next_spec(row) : nullptr);
 		assert(row->step != STEP_CREATE || !row->exists);
 		assert(row->step != STEP_DELETE || row->exists);
 	}
-	for (const struct config *c = w->configs; c; c = c->hh.next) {
+	FOR_EACH_CONFIG (c, &w->objects) {
 		json_t *status = status_make(w, c, 0);
 
 		assert(c->tally.updated <= c->tally.selected);
@@ -43,7 +46,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	const struct rollout_limits limits = {.max_busy = 10, .is_percent = true, .deadline_ms = 1000};
 	const char *at = (const char *)data, *end = at + size;
-	struct world world = {};
+	struct world world = {.check_spec = config_find_mistake};
 
 	for (int i = 0; i < SOURCES; i++) {
 		world_begin(&world, (enum source)i);

@@ -2,15 +2,16 @@
 """The cluster that all tests here share, and netclaim in it. With a failure the cluster's pods,
 events and logs are shown."""
 
-import pytest
-import yaml
+import functools
 
+import pytest
+
+import changes
 import clients
 import demo
 import lan_pods
 import leftovers
 import local_cluster
-from procs import ROOT
 
 
 def pytest_collection_modifyitems(items):
@@ -68,17 +69,21 @@ def workloads(cluster, chart):
 
 
 @pytest.fixture
-def set_networks(cluster, workloads):
-    """Installs further networks and values beside the first ones, until the end of the test."""
-    [lan] = yaml.safe_load((ROOT / "k8s/lan/values.yaml").read_text())["networks"]
+def set_values(cluster, workloads):
+    """Replaces all networks and values, until the end of the test."""
+    yield functools.partial(changes.set_values, cluster)
+    lan_pods.delete_all(cluster)
+    cluster.kubectl("delete", "networks.netclaim.io", "--all")
+    changes.set_values(cluster, changes.LAN)
+    cluster.shell(changes.HELM_TEST)
+
+
+@pytest.fixture
+def set_networks(cluster, set_values):
+    """Installs further networks and values beside the first ones, and waits for the nodes."""
 
     def apply(*networks, **more):
-        path = cluster.desk / "changed.yaml"
-        path.write_text(yaml.safe_dump({"networks": [lan, *networks]} | more))
-        cluster.shell(f"helm upgrade netclaim k8s --namespace=kube-system --values={path}")
-        cluster.kubectl("--namespace=kube-system", "rollout", "status", "daemonset/netclaim")
-        cluster.shell("helm test netclaim --namespace=kube-system --logs")
+        set_values(changes.LAN, *networks, **more)
+        cluster.shell(changes.HELM_TEST)
 
-    yield apply
-    lan_pods.delete_all(cluster)
-    apply()
+    return apply

@@ -2,55 +2,18 @@
 """A running pod loses its traffic, but not its carrier. Nobody runs `diagnose`."""
 
 import re
-import subprocess
 
 import pytest
-import yaml
 
 import lan_pods
-from local_cluster import NODES, ip
-from procs import ROOT, wait_for
+from changes import HELM_TEST, LAN, answers, wait_inspected
+from local_cluster import ip
+from procs import wait_for
 from real_cluster import DRIVER, NODE
 
-[LAN] = yaml.safe_load((ROOT / "k8s/lan/values.yaml").read_text())["networks"]
-HELM_TEST = "helm test netclaim --namespace=kube-system --logs"
 GATEWAY = "10.41.0.1"
 CLIENT = "10.99.0.7"  # behind the LAN's router
 SECONDS = 120
-
-
-@pytest.fixture
-def upgrade(cluster, workloads):
-    """Sets all values. Afterwards the first ones are in force again."""
-
-    def apply(*networks, **more):
-        path = cluster.desk / "changed.yaml"
-        path.write_text(yaml.safe_dump({"networks": list(networks)} | more))
-        cluster.shell(f"helm upgrade netclaim k8s --namespace=kube-system --values={path}")
-
-    yield apply
-    apply(LAN)
-    wait_for_daemons(cluster)
-    cluster.shell(HELM_TEST)
-
-
-def wait_for_daemons(cluster):
-    cluster.kubectl("--namespace=kube-system", "rollout", "status", "daemonset/netclaim")
-
-
-def answers(address, source):
-    argv = ["/bin/busybox", "ping", "-c", "1", "-W", "2", "-I", source, address]
-    return subprocess.run(argv, capture_output=True, check=False).returncode == 0
-
-
-def wait_inspected(cluster):
-    """Until the nodes know that the routers answer their pods."""
-    show = "/proc/$(pgrep -ox statd)/root/usr/bin/statctl -o json allocations"
-
-    def is_over():
-        return not any("InspectionDue" in cluster.on_node(show, node) for node in NODES)
-
-    wait_for(is_over, 30, "the inspections")
 
 
 def failures_of(cluster, name):
@@ -61,7 +24,7 @@ def failures_of(cluster, name):
 
 
 @pytest.fixture
-def server(cluster, upgrade):
+def server(cluster, set_values):
     """The address of the healthy pod `server`, on a second adapter. The switch's port is `port`."""
     ip("link add switch up type bridge")
     ip(f"address add {GATEWAY}/24 dev switch")
@@ -70,8 +33,9 @@ def server(cluster, upgrade):
         cluster.on_node("ip link set eth1 up && ip address add 10.41.0.11/24 dev eth1")
         storage = {"name": "storage", "parent": "eth1", "subnet": "10.41.0.0/24"}
         storage |= {"gateway": GATEWAY, "range": "10.41.0.100-139"}
-        upgrade(LAN, storage | {"nodeSelector": {"kubernetes.io/hostname": NODE}}, watchInterval=1)
-        wait_for_daemons(cluster)
+        set_values(
+            LAN, storage | {"nodeSelector": {"kubernetes.io/hostname": NODE}}, watchInterval=1
+        )
         cluster.shell(HELM_TEST)
         lan_pods.create_claim(cluster, "server", deviceClassName=f"storage.{DRIVER}")
         lan_pods.create_pod(cluster, "server", claim="server")
@@ -105,7 +69,7 @@ def client():
     ip(f"address delete {CLIENT}/32 dev lo")
 
 
-def test_mistyped_gateway_does_not_cut_off_all_pods(cluster, upgrade, client):
+def test_mistyped_gateway_does_not_cut_off_all_pods(cluster, set_values, client):
     def reached():
         return [answers(address, client) for address in addresses]
 
@@ -115,25 +79,25 @@ def test_mistyped_gateway_does_not_cut_off_all_pods(cluster, upgrade, client):
     assert all(reached())
 
     mistyped = LAN | {"gateway": "192.168.1.254"}
-    upgrade(mistyped)
+    set_values(mistyped)
     printed = cluster.shell(f"! {HELM_TEST}")
     assert "The change is undone" in printed
     assert "network lan" in printed and "192.168.1.254" in printed
     assert all(reached())
-    [node] = re.findall(r"running pods on node (\S+) are cut off", printed)
+    [node] = re.findall(r"pods on node (\S+) are cut off", printed)
     warned = [p for p in pods if ".254" in str(lan_pods.events_of(cluster, p, "RouterLost"))]
     assert [pod["spec"]["nodeName"] for pod in warned] == [node]
 
     # The router gets that address, and the administrator goes on.
     ip("address add 192.168.1.254/24 dev br0")
     try:
-        upgrade(mistyped, acceptChange=re.search(r"acceptChange to (\w+)", printed)[1])
+        set_values(mistyped, acceptChange=re.search(r"acceptChange to (\w+)", printed)[1])
         assert "applied on 2 of 2 nodes" in cluster.shell(HELM_TEST)
         for pod in pods:
             assert "192.168.1.254" in cluster.in_pod(
                 pod["metadata"]["name"], "ip route show table all"
             )
-        upgrade(LAN)
+        set_values(LAN)
         cluster.shell(HELM_TEST)
     finally:
         ip("address delete 192.168.1.254/24 dev br0")

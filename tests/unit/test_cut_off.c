@@ -8,7 +8,6 @@
 #include "common/record/json_member.h"
 #include "operatord/status/rollout.h"
 #include "operatord/status/status.h"
-#include "operatord/world/fallback.h"
 #include "tests/unit/unit.h"
 
 #define NOW      UINT64_C(1000000)
@@ -171,7 +170,7 @@ static json_t *make_config(enum twist twist)
 	return json_pack("{s{ss ss ss si s{}} s{so} s{so* so*}}", "metadata", "name", "all",
 		"uid", "u", "resourceVersion", "1", "generation", 2, "annotations", "spec",
 		"spec", json_loads(change_of(twist), 0, NULL), "status", STATUS_LAST_GOOD,
-		last_good, STATUS_STOPPED, stored_trial(twist));
+		last_good, "stopped", stored_trial(twist));
 }
 
 /* Returns the status. No NodeConfig is written. */
@@ -222,8 +221,9 @@ START_TEST(test_decision)
 			buf_printf(&steps, "%c", letters[row->step]);
 		if (c->twist == ACCEPTED || c->twist == OTHER_ACCEPTED)
 			(void)json_object_set_new(annotations, ANNOTATION_ACCEPT,
-				json_string(c->twist == ACCEPTED ? w.configs->change_id
-								 : "c00000000"));
+				json_string(c->twist == ACCEPTED
+						    ? w.configs->own.v[1]->change_id
+						    : "c00000000"));
 		world_fini(&w);
 	}
 	rollout = find_condition(status, CONDITION_ROLLOUT);

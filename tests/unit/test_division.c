@@ -15,6 +15,7 @@
 #include "operatord/division/division.h"
 #include "operatord/writes/ledger_plan.h"
 #include "operatord/status/rollout.h"
+#include "operatord/world/cells.h"
 #include "tests/unit/unit.h"
 
 #define N_NODES 12
@@ -167,10 +168,10 @@ static bool write_object(struct node *n)
 
 	HASH_FIND_STR(t.w.rows, n->name, row);
 	if (!row || row->step == STEP_NONE ||
-		row->step == STEP_ADDRESSES) /* only annotations */
+		(row->step == STEP_ADDRESSES && !row->lacks_part)) /* only annotations */
 		return false;
-	if (row->step == STEP_CREATE || row->step == STEP_REPLACE)
-		store(n, variant_render(row->variant, &row->holding.part));
+	if (row->step != STEP_WITHDRAW && row->step != STEP_DELETE)
+		store(n, row_next_spec(row));
 	else
 		store(n, row->step == STEP_WITHDRAW ? json_object() : NULL);
 	return true;
@@ -200,18 +201,15 @@ static void assert_same_results(void)
 {
 	FOR_EACH_NODE (row, &t.w)
 		assert_same_draft(row, world_row(&t.whole, row->name));
-	for (const struct config *c = t.w.configs, *whole = t.whole.configs; c;
-		c = c->hh.next, whole = whole->hh.next)
-		for (size_t i = 0; i < c->spec.n_supplies; i++)
-			assert_same_counts(&c->spec.supplies[i], &whole->spec.supplies[i]);
+	for (size_t i = 0; i < t.w.supplies.n; i++)
+		assert_same_counts(t.w.supplies.v[i], t.whole.supplies.v[i]);
 }
 
 static bool has_left_out_a_supply(void)
 {
-	for (const struct config *c = t.w.configs; c; c = c->hh.next)
-		ARRAY_FOR_EACH (const struct supply, s, c->spec.supplies, c->spec.n_supplies)
-			if (!s->is_due)
-				return true;
+	FOR_EACH_SUPPLY (s, &t.w.supplies)
+		if (!s->is_due)
+			return true;
 	return false;
 }
 
@@ -400,7 +398,7 @@ static void assert_no_address_of_a_node(void)
 
 static const struct supply *supply(void)
 {
-	return &t.w.configs->spec.supplies[0];
+	return t.w.supplies.v[0];
 }
 
 static void set_up(void)
@@ -1150,8 +1148,7 @@ START_TEST(report_divides_only_its_own_pool)
 	sync_node(&nodes[0]);
 	(void)decide(0);
 	ck_assert(t.w.ledger.is_due);
-	ARRAY_FOR_EACH (const struct supply, s, t.w.configs->spec.supplies,
-		t.w.configs->spec.n_supplies)
+	FOR_EACH_SUPPLY (s, &t.w.supplies)
 		ck_assert_int_eq(s->is_due, str_equal(s->pool, "dual"));
 }
 END_TEST

@@ -4,7 +4,7 @@
 
 #include "common/base/util.h"
 #include "common/record/json_member.h"
-#include "operatord/world/node_spec.h"
+#include "operatord/world/world.h"
 #include "statd/config/config.h"
 #include "tests/unit/unit.h"
 
@@ -18,7 +18,7 @@
 #define VFIO          "'type': 'sriov', 'parent': 'ens1', 'parameters': {'driver': 'vfio-pci'}"
 #define IN_RACK(rack, f) "{'name': 'lan', 'nodeSelector': {'rack': '" rack "'}, " f "}"
 
-/* The node is in the rack a. */
+/* The result is that of a node in the rack a. The names are also those of a node in the rack b. */
 static const struct undo {
 	const char *older, *newer;
 	const char *result; /* NULL: older */
@@ -69,8 +69,9 @@ static const struct undo {
 	{PLAIN,
 		"{'networks': [" IN_RACK("b", "'egress': []") ", " IN_RACK(
 			"a", "'ingress': []") "]}",
-		OLD("'ingress': []"), .kept = "ingress of network lan"},
-	{PLAIN, "{'networks': [" IN_RACK("b", "'egress': []") "]}", .kept = ""},
+		OLD("'ingress': []"), .kept = "egress of network lan, ingress of network lan"},
+	{PLAIN, "{'networks': [" IN_RACK("b", "'egress': []") "]}",
+		.kept = "egress of network lan"},
 	{PLAIN, NEWER("'nodeSelector': {'rack': 1}, 'egress': []"), OLD("'egress': []"),
 		.kept = "egress of network lan"},
 	/* a network or address pool that only one spec has */
@@ -100,17 +101,34 @@ static json_t *parse(const char *text)
 	return value;
 }
 
-static char *check_as_a_node(const json_t *spec)
+/* Takes the object. */
+static void add_object(struct world *w, enum source source, json_t *object)
 {
-	json_auto_t *object = json_pack("{ss ss s{ss} so}", "apiVersion", CONFIG_API_VERSION,
-		"kind", CONFIG_KIND, "metadata", "name", "node", "spec", json_shared(spec));
-	struct node_config config;
-	struct err err;
+	(void)world_event(w, source, KUBE_ADDED, object);
+	json_decref(object);
+}
 
-	if (config_decode(object, NULL, NULL, &config, &err) < 0)
-		return xstrdup(err.message);
-	config_fini(&config);
-	return NULL;
+static void add_node(struct world *w, const char *rack)
+{
+	add_object(w, SOURCE_NODES,
+		json_pack("{s{ss s{ss}}}", "metadata", "name", rack, "labels", "rack", rack));
+}
+
+/* The nodes have no NodeConfigs, so they get the fallback of each unit that has changed. */
+static void stop_change(struct world *w, const json_t *older, const json_t *newer)
+{
+	cleanup_free char *text = json_canonical(older);
+
+	add_node(w, "b");
+	add_node(w, "a");
+	add_object(w, SOURCE_CONFIGS,
+		json_pack("{s{ss} s{so} s{s{ss}}}", "metadata", "name", "all", "spec", "spec",
+			json_shared(newer), "status", STATUS_LAST_GOOD, SAVED_SPEC, text));
+	(void)world_plan(w);
+	FOR_EACH_UNIT (u, &w->units)
+		if (!u->is_proven)
+			unit_stop(u, w->rows, "stopped", 0);
+	(void)world_plan(w);
 }
 
 static void assert_names(const struct strlist *names, const char *expected)
@@ -125,31 +143,25 @@ START_TEST(test_undo)
 	const struct undo *u = &undos[_i];
 	json_auto_t *older = parse(u->older), *newer = parse(u->newer);
 	json_auto_t *result = parse(u->result ? u->result : u->older);
-	json_auto_t *in_a = parse("{'rack': 'a'}"), *in_b = parse("{'rack': 'b'}");
-	cleanup_free char *expected = json_canonical(result),
-			  *mistake = check_as_a_node(result);
-	struct node_spec fallback, change;
-	struct labels labels, of_other_node;
-	const struct variant *v;
+	cleanup_free char *expected = json_canonical(result), *network = nullptr,
+			  *found = nullptr;
+	cleanup_free char *mistake = config_find_mistake(result, &network);
+	struct world w = {.check_spec = config_find_mistake};
+	cleanup_strlist struct strlist kept = {}, unkept = {};
+	const struct row *row;
 
-	labels_init(&labels, in_a);
-	labels_init(&of_other_node, in_b);
-	node_spec_init(&change, newer);
-	node_spec_init(&fallback, older);
-	change.check = check_as_a_node;
-	fallback.newer = &change;
-
-	(void)node_spec_variant(&fallback, &of_other_node);
-	v = node_spec_variant(&fallback, &labels);
+	stop_change(&w, older, newer);
+	row = world_row(&w, "a");
+	found = json_canonical(row->variant->given);
 	ck_assert_pstr_eq(mistake, NULL);
-	ck_assert_str_eq(v->text, expected);
-	assert_names(&v->protections.kept, u->kept);
-	assert_names(&v->protections.unkept, u->unkept);
-
-	node_spec_fini(&fallback);
-	node_spec_fini(&change);
-	labels_fini(&labels);
-	labels_fini(&of_other_node);
+	ck_assert_str_eq(found, expected);
+	FOR_EACH_UNIT (unit, &w.units) {
+		strlist_add_all(&kept, &unit->protections.kept);
+		strlist_add_all(&unkept, &unit->protections.unkept);
+	}
+	assert_names(&kept, u->kept);
+	assert_names(&unkept, u->unkept);
+	world_fini(&w);
 }
 END_TEST
 

@@ -102,10 +102,14 @@ static void add(struct world *w, const char *name, char state)
 	add_object(w, name, state);
 	row = find(w, name);
 	row->since_ms = NOW - (strchr("PSUe", state) ? 2 * DEADLINE : 1);
+	if (state != 'd' && state != 'w')
+		return;
 	if (state == 'd')
-		row->held = node_spec_variant(&w->configs->spec, &row->labels)->hash;
-	if (state == 'w')
-		row->write.expected = 8;
+		add_object(w, name, 'a');
+	world_plan(w);
+	add_object(w, name, 'o');
+	row->cells[0].is_sent = state == 'w';
+	row->write.expected = state == 'w' ? 8 : 0;
 }
 
 static void add_config(struct world *w, int version)

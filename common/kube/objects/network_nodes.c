@@ -76,8 +76,7 @@ int networks_check_vf_pool_nodes(const json_t *networks, size_t *ret_at, struct 
 	return 0;
 }
 
-/* Adds the names of the address pools that these networks or pools refer to, as keys. */
-static void add_references(json_t *names, const json_t *list)
+void add_address_pool_references(json_t *names, const json_t *list)
 {
 	JSON_FOR_EACH (entry, list) {
 		const json_t *interface = json_at(entry, "parameters", "interface");
@@ -96,8 +95,8 @@ static void add_referenced_pools(json_t *spec, const json_t *all_networks)
 {
 	json_auto_t *missing = json_object(), *pools = json_array();
 
-	add_references(missing, json_object_get(spec, "networks"));
-	add_references(missing, json_object_get(spec, "pools"));
+	add_address_pool_references(missing, json_object_get(spec, "networks"));
+	add_address_pool_references(missing, json_object_get(spec, "pools"));
 	(void)json_object_del(missing, ""); /* of entries that refer to none */
 	JSON_FOR_EACH (network, json_object_get(spec, "networks"))
 		(void)json_object_del(missing, text_at(network, "name"));
@@ -109,25 +108,33 @@ static void add_referenced_pools(json_t *spec, const json_t *all_networks)
 		(void)json_object_set(spec, "addressPools", pools);
 }
 
+static json_t *without_selector(const json_t *network)
+{
+	json_t *entry = json_object_get(network, "nodeSelector")
+				? json_copy((json_t *)(uintptr_t)network)
+				: json_shared(network);
+
+	(void)json_object_del(entry, "nodeSelector");
+	return entry;
+}
+
 json_t *spec_with_networks(const json_t *spec, const bool *is_chosen)
 {
 	const json_t *all = json_object_get(spec, "networks");
 	json_t *result = json_copy((json_t *)(uintptr_t)spec);
-	json_auto_t *chosen = json_array();
+	json_auto_t *by_name = json_object(), *chosen = json_array();
 
 	if (json_array_size(all) == 0)
 		return result;
 	JSON_FOR_EACH_AT (i, network, all) {
-		json_t *entry;
+		json_t *of_name =
+			json_get_or_add(by_name, text_at(network, "name"), json_array);
 
-		if (!is_chosen[i])
-			continue;
-		entry = json_object_get(network, "nodeSelector")
-				? json_copy(json_array_get(all, i))
-				: json_shared(network);
-		(void)json_object_del(entry, "nodeSelector");
-		(void)json_array_append_new(chosen, entry);
+		if (is_chosen[i])
+			(void)json_array_append_new(of_name, without_selector(network));
 	}
+	JSON_FOR_EACH_MEMBER (name, of_name, by_name)
+		(void)json_array_extend(chosen, (json_t *)(uintptr_t)of_name);
 	(void)json_object_set(result, "networks", chosen);
 	add_referenced_pools(result, all);
 	return result;

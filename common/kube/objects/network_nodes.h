@@ -18,7 +18,10 @@
 [[nodiscard]] int networks_check_vf_pool_nodes(
 	const json_t *networks, size_t *ret_at, struct err *err);
 
-/* The spec of a node that gets the entries whose element of is_chosen is true. If the node lacks a
+/* Adds the names of the address pools that these networks or pools refer to, as keys, and "" if one refers to none. */
+void add_address_pool_references(json_t *names, const json_t *list);
+
+/* The spec of a node that gets the entries whose element of is_chosen is true, in the order in which their names first occur. If the node lacks a
  * network whose addresses its other networks or pools use, it gets the address pool of that
  * network's first entry. The caller owns the result, which shares what is unchanged with spec. */
 json_t *spec_with_networks(const json_t *spec, const bool *is_chosen);

@@ -10,12 +10,16 @@
 
 #define CONDITION_ROLLOUT                                                                      \
 	"RolledOut" /* of a ClusterConfig; it also has the list of own_fields.h */
-#define CONDITION_ACCEPTED "Accepted"     /* it also has the list of own_fields.h */
+#define CONDITION_CONFLICT                                                                     \
+	"cilium.io/ConflictingClusterConfiguration" /* of a ClusterConfig, too */
+#define CONDITION_ACCEPTED "Accepted"               /* it also has the list of own_fields.h */
 #define CONDITION_ROUTERS  "knownRouters" /* a member of it, which statd reads after a boot */
 
 /* A member of the status: the addresses that claims have from pools, as texts of spans. statd writes it
  * only if it knows all claims. */
 #define STATUS_IN_USE         "addressesInUse"
+/* Another such member: the number of pods of each network that has any. */
+#define STATUS_PODS           "podsOfNetworks"
 /* A member of a ClusterConfig's status: {"count", "names"} of the pods that Multus has left. */
 #define STATUS_LEFT_PODS      "podsLeftByMultus"
 /* The reason of the condition Applied if a pool has no part of its ranges, and nothing else is missing. */
@@ -35,6 +39,8 @@
  * of devices with which it was last offered. A network that has both was lost by a change. */
 #define CONDITION_OFFERED    "NetworksOffered"
 #define CONDITION_NETWORKS   "networks"
+/* A member of such a network: true while a new pod would not reach the router that earlier ones did. */
+#define NETWORK_ROUTER_LOST  "routerLost"
 /* The reason of the condition Applied if the node lacks only what some networks need. */
 #define REASON_LACKS_NETWORK "NetworkUnavailable"
 /* The reasons if statd is still starting, and if it lacks anything else. */
@@ -54,6 +60,9 @@
 #define ANNOTATION_SHORTAGES "netclaim-address-shortages"
 #define ADVICE_FIXED_ADDRESS                                                                   \
 	"that pod must end first, so a Deployment needs one replica and strategy.type: Recreate"
+/* Set by the operator: the networks with NETWORK_ROUTER_LOST whose routers answer the pods of another node, with commas between them.
+ * The node withdraws them while that loss lasts. */
+#define ANNOTATION_AVOIDED      "netclaim-avoided-networks"
 /* Set by the operator: the load balancer and external addresses of all Services, as spans with commas between them.
  * With "nodesViaEth0: true" it also has the addresses of all Nodes and of the API server. */
 #define ANNOTATION_SERVICES     "netclaim-service-addresses"
