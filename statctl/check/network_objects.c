@@ -95,13 +95,27 @@ static void put_path(const json_t *object, size_t entry, const char *rest, struc
 		buf_puts(to, "spec");
 }
 
-void network_fix_paths(const json_t *object, struct strlist *messages)
+/* An entry is not in the document, so a mistake of a whole entry has no line. Returns the rest of the message. */
+static char *put_line(const struct doc *doc, char *message, struct buf *to)
+{
+	char *place = message + strlen(doc_name(doc));
+	const json_t *spec = json_object_get(doc_root(doc), "spec"), *group;
+	const char *path = strstr(message, ENTRY_PATH);
+
+	if (!path || (!str_has_prefix(place, ": ") && !str_has_prefix(place, ":0: ")))
+		return message;
+	group = json_array_get(json_object_get(spec, NETWORK_GROUPS), strtoul(path + strlen(ENTRY_PATH), nullptr, 10));
+	buf_printf(to, "%s:%u: ", doc_name(doc), doc_line(doc, group ? group : spec));
+	return strchr(place, ' ') + 1;
+}
+
+void network_fix_paths(const struct doc *doc, struct strlist *messages)
 {
 	struct strlist fixed = {};
 
 	for (size_t i = 0; i < messages->n; i++) {
 		cleanup_buf struct buf text = BUF_INIT;
-		char *rest = messages->v[i];
+		char *rest = put_line(doc, messages->v[i], &text);
 
 		for (char *path; (path = strstr(rest, ENTRY_PATH));) {
 			size_t entry;
@@ -109,7 +123,7 @@ void network_fix_paths(const json_t *object, struct strlist *messages)
 			buf_put(&text, rest, (size_t)(path - rest));
 			entry = strtoul(path + strlen(ENTRY_PATH), &rest, 10);
 			rest += *rest == ']';
-			put_path(object, entry, rest, &text);
+			put_path(doc_root(doc), entry, rest, &text);
 		}
 		buf_puts(&text, rest);
 		strlist_add_once(&fixed, text.data);

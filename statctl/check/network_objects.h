@@ -12,4 +12,4 @@ json_t *node_of_network(const json_t *object);
 /* Adds the mistakes that this configuration does not show. */
 void network_check_object(const struct doc *doc);
 /* Replaces the paths of that configuration with those of the object. */
-void network_fix_paths(const json_t *object, struct strlist *messages);
+void network_fix_paths(const struct doc *doc, struct strlist *messages);

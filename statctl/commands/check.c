@@ -610,8 +610,8 @@ static void check_node_or_group(struct checking *c, const struct doc *doc, const
 	network_messages_add_names(json_object_get(of_node, "spec"), doc_source(doc)->mistakes);
 	network_messages_add_names(json_object_get(of_node, "spec"), warnings);
 	if (manifest_has_network(o)) {
-		network_fix_paths(doc_root(doc), doc_source(doc)->mistakes);
-		network_fix_paths(doc_root(doc), warnings);
+		network_fix_paths(doc, doc_source(doc)->mistakes);
+		network_fix_paths(doc, warnings);
 	}
 	complete_places(doc, doc_root(doc), o->path, is_group, doc_source(doc)->mistakes);
 	complete_places(doc, doc_root(doc), o->path, is_group, warnings);

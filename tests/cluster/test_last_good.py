@@ -10,7 +10,7 @@ import yaml
 
 import clients
 import servers
-from operator_netclaim import CONFIGS, NODES, condition_of
+from operator_netclaim import CONFIGS, NETWORKS, NODES, condition_of
 from played_nodes import MISTAKE, REFUSED
 from procs import ROOT
 
@@ -241,3 +241,15 @@ def test_kstatus_follows_the_rollout(played, operator, kstatus):
     played.cluster.ok("DELETE", f"{CONFIGS}/all")
     played.configure(LAN)
     assert now().startswith("InProgress"), "no operator has seen it"
+
+
+def test_kstatus_follows_a_network(played, kstatus):
+    def wait_result(word):
+        played.wait(lambda: kstatus(played.cluster.get(f"{NETWORKS}/lan")).startswith(word))
+
+    played.join("a")
+    assert kstatus(played.operator.apply_network(LAN)).startswith("InProgress")
+    played.operator.start()
+    wait_result("Current")
+    played.operator.apply_network(MISTAKE | {"name": "lan"})
+    wait_result("Failed")

@@ -286,7 +286,7 @@ STATE_DIRECTORY = {"CHOWN", "DAC_OVERRIDE", "FOWNER"}
 def test_kustomization_has_all():
     resources = yaml.safe_load((ROOT / "k8s/kustomization.yaml").read_text())["resources"]
     optional = (*EXAMPLES, "ipam-cni.yaml", "ipam-dhcp.yaml", "all-pods.yaml", "parameters.yaml", "monitoring/alerts.yaml", "monitoring/podmonitor.yaml",
-                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "network-status/network-status.yaml", "lan/peers.yaml",
+                "openshift.yaml", "operator/operator.yaml", "names/names.yaml", "network-status/network-status.yaml", "lan/peers.yaml", "lan/network.yaml",
                 "priority-quota.yaml", "rails/trainer.yaml", "operator/multus-pods.yaml", "token-renewal.yaml", "network-readers.yaml")
     assert sorted(resources) == [path for path in MANIFESTS if path not in optional]
 
@@ -340,6 +340,8 @@ def test_operator():
         (None, "ciliumnodes"): {"list", "watch"}, (None, "nodes"): {"list", "watch"}, (None, "services"): {"list", "watch"},
         (None, CLUSTER_CONFIGS): {"list", "watch"}, (None, f"{CLUSTER_CONFIGS}/status"): {"patch"},
         (None, NODE_CONFIGS): {"list", "watch", "create", "patch", "delete"},
+        (None, "networks"): {"list", "watch", "patch"}, (None, "networks/status"): {"patch"},
+        (None, "deviceclasses"): {"list", "watch", "create", "patch", "delete"},
         ("kube-system", "leases"): {"create"}, ("kube-system", "leases", "netclaim-operator"): {"get", "update"},
         ("kube-system", "configmaps", "netclaim-addresses"): {"list", "watch", "create", "patch"},
         ("kube-system", "configmaps", *(f"netclaim-addresses-{i}" for i in range(128))): {"get", "create", "patch"},
@@ -367,7 +369,7 @@ def test_names():
     [ours], [theirs] = (of_kind(found, "Deployment") for found in (objects, documents("operator/operator.yaml")))
     theirs = json.loads(json.dumps(theirs).replace("netclaim-operator", "netclaim-names"))
     [container] = theirs["spec"]["template"]["spec"]["containers"]
-    container["args"][:0] = ["--names", "--names-driver=networkdriver.cilium.io"]
+    container["args"][:1] = ["--names", "--names-driver=networkdriver.cilium.io"]
     container["resources"]["limits"]["memory"] = "256Mi"
     assert ours == theirs
 

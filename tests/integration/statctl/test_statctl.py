@@ -1242,7 +1242,7 @@ def commands_of(text):
 def test_completion_is_complete(statctl):
     text = statctl.ok("--help")
     options, commands = options_of(text), commands_of(text)
-    assert len(options) == 40 and len(commands) == 23
+    assert len(options) == 41 and len(commands) == 23
     assert complete("") == options | commands
     tables = {"devices", "allocations", nc.DEVICES, nc.ALLOCATIONS}
     for command in commands:
