@@ -159,7 +159,7 @@ operatord waits for each node's report until *--deadline*, or for a minute if th
 
 ## Removing a network
 
-A network that is deleted or left out stays on all its nodes while any of them reports a pod of it in _status.podsOfNetworks_, or does not report that
+The last good spec of a network that is deleted or left out stays on all its nodes while any of them reports a pod of it in _status.podsOfNetworks_, or does not report that
 number. _RolledOut_ then has the reason _InUse_, and its message has an ID for _netclaim-accept-change_. A node that is declared off does not count.
 Afterwards the removal is rolled out like a change. A Network has the finalizer _netclaim.io/pods_ until no node has it.
 The networks of a ClusterConfig that is itself deleted go at once.

@@ -1706,11 +1706,11 @@ after five probes in five seconds. The node makes one:
 
 - when its pods have first heard the network's router. Some switches drop such probes, so later trials count only if this one has succeeded.
 - when the network gets another _parent_ or _vlan_. If the routers are silent, the condition _Applied_ has the reason _PodsCutOff_, and the operator undoes the change.
-  Routers outside the network's present subnets are not asked.
+  New pods of the network wait on that node until a router has answered, or the change is undone or accepted. Routers outside the network's present subnets are not asked.
 - when a pod has lost its router. If the routers are silent, the network has _routerLost_ in the condition _NetworksOffered_.
 
 After such a silence the node sends one probe every 15 seconds, until a router answers. While a network has _routerLost_ and the pods of another node hear their
-router, the operator lists it in the NodeConfig's annotation _netclaim-avoided-networks_, and the node publishes no device of it.
+router, the node publishes no device of it. The operator tells the node that, and of an accepted change, in the NodeConfig's annotation _netclaim-silent-routers_.
 
 There is no trial without CAP_NET_RAW, for the types _nic_ and _infiniband_, or in a VLAN for the types _bridge_ and _sriov_ and the modes _passthru_, _source_, _l3_
 and _l3s_. Without a successful trial, a network has _routerLost_ while it has pods on the node and all of them have lost their router. With _watch: false_ neither applies.

@@ -7,7 +7,8 @@
 #include "operatord/world/fallback.h"
 #include "operatord/world/units.h"
 
-constexpr size_t MAX_CAUSE_OF_PODS = 500; /* bytes of a node's message that the stop repeats */
+static constexpr size_t MAX_CAUSE_OF_PODS =
+	500; /* bytes of a node's message that the stop repeats */
 
 bool pass_has_come(struct pass *p, uint64_t at_ms)
 {
@@ -65,10 +66,21 @@ static bool is_only_change(const struct row *row, size_t at)
 	return at == 0 && !row->owner->all.v[0]->is_proven;
 }
 
+/* As after an edit by hand, or a restore. */
+static bool awaits_repair(const struct row *row)
+{
+	FOR_EACH_ACTIVE (at, row)
+		if (!row->cells[at].has_target && row->owner->all.v[at]->is_proven)
+			return true;
+	return false;
+}
+
 enum report cell_report(const struct row *row, size_t at)
 {
 	if (row->report == REPORT_APPLIED || !is_concerned(row, at))
 		return REPORT_APPLIED;
+	if (row->report == REPORT_REFUSED && row->cells[at].has_target && awaits_repair(row))
+		return REPORT_PENDING;
 	if (row->report != REPORT_LOST_NETWORK || row_has_lost(row, at) ||
 		has_lost_unchanged_network(row) || is_only_change(row, at))
 		return row->report;

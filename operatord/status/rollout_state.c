@@ -11,8 +11,8 @@
 #define REASON_IN_PROGRESS "InProgress"
 #define REASON_STOPPED     "Stopped"
 
-constexpr size_t MAX_PROTECTIONS = 500; /* bytes of a list of filters and limits */
-constexpr size_t MAX_MESSAGE = 8192;    /* bytes after which no further unit is described */
+static constexpr size_t MAX_PROTECTIONS = 500; /* bytes of a list of filters and limits */
+static constexpr size_t MAX_MESSAGE = 8192; /* bytes after which no further unit is described */
 
 /* --- texts -------------------------------------------------------------------------------- */
 

@@ -292,7 +292,7 @@ static bool update_node(struct world *w, struct row *row)
 
 static void forget_setbacks(struct row *row)
 {
-	for (size_t at = 0; at < row->n_cells; at++)
+	for (size_t at = 0; row->owner && at < row->n_cells; at++)
 		if (!unit_has_fallback(row->owner->all.v[at]))
 			row->cells[at].is_back = row->cells[at].is_set_back = false;
 }

@@ -59,20 +59,19 @@ struct unit {
 	json_t *stored_stop; /* what the object's status had when it was last read */
 
 	/* units.c */
-	bool is_outdated; /* an input of the following members has changed */
 	struct revision wanted;
-	struct revision good;         /* empty while is_proven */
-	bool is_proven;               /* wanted is the last good revision */
-	bool was_proven, was_stopped; /* at the last plan */
-	uint64_t attempt;             /* a lasting hash of wanted and of ANNOTATION_RETRY */
-	char change_id
-		[CHANGE_ID_SIZE]; /* identifies the step from the last good revision to this one */
-	bool is_accepted;         /* ANNOTATION_ACCEPT has that ID */
-	bool is_in_use;           /* it is to be removed, but pods have it */
-	json_int_t n_pods;        /* then their number, as far as nodes report it */
-	char *user;               /* and the first of their nodes by name */
-	char *conflict;   /* why another network of this name is served in its place, or NULL */
-	bool is_replaced; /* it is to be removed, and such a network has taken over */
+	struct revision good;           /* empty while is_proven */
+	bool is_outdated;               /* an input of these members has changed */
+	bool is_proven;                 /* wanted is the last good revision */
+	bool was_proven, was_stopped;   /* at the last plan */
+	uint64_t attempt;               /* a lasting hash of wanted and of ANNOTATION_RETRY */
+	char change_id[CHANGE_ID_SIZE]; /* of the step from the last good revision */
+	bool is_accepted;               /* ANNOTATION_ACCEPT has that ID */
+	bool is_replaced; /* it is to be removed, and another network of its name has taken over */
+	bool is_in_use;    /* it is to be removed, but pods have it */
+	json_int_t n_pods; /* then their number, as far as nodes report it */
+	char *user;        /* and the first of their nodes by name */
+	char *conflict; /* why another network of this name is served in its place, or NULL */
 	size_t slot; /* its index among the units of its ClusterConfig, or among the Network objects */
 
 	/* targets.c */

@@ -75,14 +75,17 @@ static void keep_while_in_use(const struct world *w, struct unit *u)
 		unit_set_last_good(u, u->wanted.text, u->config->generation);
 	unit_identify_change(u, NO_ENTRIES);
 	u->is_in_use = u->user && !u->is_accepted && !has_pool_of_that_name(u) &&
-		       (u->declared || unit_has_last_good(u));
+		       (u->last_good ? unit_has_last_good(u) : u->declared != nullptr);
 }
 
+/* A network that stays only for its pods gives up a change that is not rolled out. */
 static const char *wanted_text(const struct unit *u)
 {
-	if (unit_is_leaving(u) && !u->is_in_use)
+	if (!unit_is_leaving(u))
+		return u->declared;
+	if (!u->is_in_use)
 		return NO_ENTRIES;
-	return u->declared ? u->declared : u->last_good;
+	return u->last_good ? u->last_good : u->declared;
 }
 
 /* Returns whether a revision that nodes may get has changed. */

@@ -8,8 +8,8 @@
 #include "operatord/world/next_hops.h"
 #include "operatord/world/services.h"
 
-constexpr size_t MAX_ANNOTATION = 64u
-				  << 10; /* bytes; all annotations of an object have 256 KiB */
+static constexpr size_t MAX_ANNOTATION =
+	64u << 10; /* bytes; all annotations of an object have 256 KiB */
 
 struct choice choice_of(const struct revision *r, const struct labels *labels)
 {

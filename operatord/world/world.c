@@ -27,7 +27,7 @@ static const json_t *metadata_of(const json_t *object)
 }
 
 JSON_MASK(manager_mask, {"manager", NULL}, {"time", NULL});
-JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_AVOIDED, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_NODES, NULL}, {ANNOTATION_LACKED, NULL},
+JSON_MASK(annotations_mask, {ANNOTATION_SHORTAGES, NULL}, {ANNOTATION_SILENT, NULL}, {ANNOTATION_SERVICES, NULL}, {ANNOTATION_NODES, NULL}, {ANNOTATION_LACKED, NULL},
 	{ANNOTATION_LACKED_CODES, NULL}, {ANNOTATION_RANGES, NULL}, {ANNOTATION_BOOT, NULL}, {ANNOTATION_ADOPTED, NULL},
 	{ANNOTATION_SOURCE, NULL}, {ANNOTATION_CHANGED, NULL}, {LEDGER_RELEASE, NULL});
 JSON_MASK(metadata_mask, {"name", NULL}, {"uid", NULL}, {"resourceVersion", NULL}, {"generation", NULL},
@@ -265,7 +265,7 @@ static bool object_event(struct world *w, struct row *row, const json_t *object)
 	row->spec = spec;
 	row->has_annotations = json_object_get(metadata_of(object), "annotations") != NULL;
 	str_replace(&row->shortages, find_annotation(object, ANNOTATION_SHORTAGES));
-	str_replace(&row->avoided, find_annotation(object, ANNOTATION_AVOIDED));
+	str_replace(&row->silent, find_annotation(object, ANNOTATION_SILENT));
 	row->services = services_hash(find_annotation(object, ANNOTATION_SERVICES));
 	row->nodes = services_hash(find_annotation(object, ANNOTATION_NODES));
 	return is_news;
@@ -442,7 +442,7 @@ const char *row_absence(const struct row *row)
 bool row_lacks_annotation(const struct row *row)
 {
 	if (row->lacks_services || row->lacks_nodes || row->lacks_ranges || !str_equal(row->shortages, row->wanted_shortages) ||
-		!str_equal(row->avoided, row->wanted_avoided))
+		!str_equal(row->silent, row->wanted_silent))
 		return true;
 	return !row->is_adopted && (!row->is_foreign || row_is_current(row));
 }

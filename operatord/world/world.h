@@ -132,7 +132,7 @@ struct row {
 	} items;
 	char *whole_ranges, *last_change; /* its ANNOTATION_RANGES and ANNOTATION_CHANGED, or NULL */
 	char *shortages;      /* its ANNOTATION_SHORTAGES, or NULL */
-	char *avoided, *wanted_avoided; /* its ANNOTATION_AVOIDED, and what that should be; or NULL */
+	char *silent, *wanted_silent; /* its ANNOTATION_SILENT, and what that should be; or NULL */
 	uint64_t services;    /* services_hash() of its ANNOTATION_SERVICES */
 	uint64_t nodes;       /* the same of its ANNOTATION_NODES */
 	uint64_t source_name; /* hash of the name in ANNOTATION_SOURCE */

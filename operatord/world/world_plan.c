@@ -2,8 +2,8 @@
 /* Finds the configuration of each node, and the annotations that its NodeConfig should have. */
 #include "operatord/world/world.h"
 
-#include "operatord/world/avoidance.h"
 #include "operatord/world/plan.h"
+#include "operatord/world/silent_routers.h"
 #include "operatord/world/targets.h"
 #include "operatord/world/units.h"
 
@@ -200,7 +200,7 @@ uint64_t world_plan(struct world *w)
 		row->is_silent = is_silent;
 	}
 	update_targets(w);
-	avoidance_plan(w);
+	silent_routers_plan(w);
 	next = compare_services(w, now);
 	FOR_EACH_NODE (row, w)
 		if (row->status.is_stale && !row->is_silent)

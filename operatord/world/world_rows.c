@@ -62,8 +62,8 @@ void row_free(struct row *row)
 	free(row->last_change);
 	free(row->cells);
 	free(row->shortages);
-	free(row->avoided);
-	free(row->wanted_avoided);
+	free(row->silent);
+	free(row->wanted_silent);
 	free(row->wanted_shortages);
 	holding_fini(&row->holding);
 	holding_fini(&row->draft);

@@ -45,7 +45,8 @@ static void start_step(struct writer *w, struct class *class, enum step step)
 	} else if (step != STEP_CREATE) {
 		request.method = "PATCH";
 		request.content_type = "application/merge-patch+json";
-		request.body = body = class_patch(class, step);
+		body = class_patch(class, step);
+		request.body = body;
 	}
 	class->write.step = step;
 	class->write.sending = class->wanted_hash;

@@ -8,10 +8,11 @@
 #include "operatord/status/rollout_state.h"
 #include "operatord/status/status.h"
 
-constexpr uint64_t COUNTS_PACE_MS =
+static constexpr uint64_t COUNTS_PACE_MS =
 	5000; /* for the counts of networks, which change with every pod */
-constexpr uint64_t COUNTS_IDLE_FACTOR = 200; /* recounting takes at most 1/200 of the time */
-constexpr uint64_t NETWORK_PACE_MS = 500;    /* for the counts of all Networks together */
+static constexpr uint64_t COUNTS_IDLE_FACTOR =
+	200; /* recounting takes at most 1/200 of the time */
+static constexpr uint64_t NETWORK_PACE_MS = 500; /* for the counts of all Networks together */
 
 JSON_MASK(version_mask, {"resourceVersion", nullptr});
 JSON_MASK(status_mask, {"metadata", &version_mask}, {"status", nullptr});

@@ -166,8 +166,8 @@ static void patch_annotations(json_t *patch, const struct world *world, const st
 		patch_set(patch, "/metadata/annotations", json_object());
 	if (!str_equal(row->shortages, row->wanted_shortages))
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SHORTAGES, json_string(row->wanted_shortages));
-	if (!str_equal(row->avoided, row->wanted_avoided))
-		patch_set(patch, "/metadata/annotations/" ANNOTATION_AVOIDED, json_string(row->wanted_avoided));
+	if (!str_equal(row->silent, row->wanted_silent))
+		patch_set(patch, "/metadata/annotations/" ANNOTATION_SILENT, json_string(row->wanted_silent));
 	if (row->lacks_services)
 		patch_set(patch, "/metadata/annotations/" ANNOTATION_SERVICES, json_string(row_wanted_services(world, row)));
 	if (row->lacks_nodes)

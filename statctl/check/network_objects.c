@@ -104,7 +104,8 @@ static char *put_line(const struct doc *doc, char *message, struct buf *to)
 
 	if (!path || (!str_has_prefix(place, ": ") && !str_has_prefix(place, ":0: ")))
 		return message;
-	group = json_array_get(json_object_get(spec, NETWORK_GROUPS), strtoul(path + strlen(ENTRY_PATH), nullptr, 10));
+	group = json_array_get(json_object_get(spec, NETWORK_GROUPS),
+		strtoul(path + strlen(ENTRY_PATH), nullptr, 10));
 	buf_printf(to, "%s:%u: ", doc_name(doc), doc_line(doc, group ? group : spec));
 	return strchr(place, ' ') + 1;
 }

@@ -39,7 +39,7 @@ static void print_rollouts(const struct summary_parts *rollouts)
 			if (is_good(rollout) == good && n++ < MAX_ROLLOUTS)
 				print_part("rollout", rollout);
 	if (n > MAX_ROLLOUTS)
-		output_field("rollout", TINT_NONE, "and %zu more: see 'kubectl get ndcc'",
+		output_field("rollout", TINT_NONE, "and %zu more: see 'kubectl get ndcc,ncnet'",
 			n - MAX_ROLLOUTS);
 }
 

@@ -97,6 +97,7 @@ bool known_routers_set(struct known_routers *list, const struct known_router *en
 		LIST_ADD(&list->entries, (struct known_router){});
 	rec_copy(&rec_entry, &copy, entry); /* it may borrow from the entry that it replaces */
 	rec_fini(&rec_entry, &list->entries.v[at]);
+	// NOLINTNEXTLINE(clang-analyzer-core.NullDereference): a list with entries has an array
 	list->entries.v[at] = copy;
 	return true;
 }

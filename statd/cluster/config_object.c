@@ -256,7 +256,7 @@ static void forget_object(struct config_object *o)
 	free(take_ptr(o->uid));
 	free(take_ptr(o->spec));
 	json_decref(take_ptr(o->shortages));
-	strlist_fini(&o->avoided);
+	json_decref(take_ptr(o->silent));
 	free(take_ptr(o->refused));
 	free(take_ptr(o->hidden));
 	set_fields(o, NULL);
@@ -282,21 +282,18 @@ void config_object_take_status(struct config_object *o, const json_t *object)
 	ip_set_sort(&o->in_use);
 }
 
-static void read_avoided(struct config_object *o, const char *text)
+static void read_annotation(json_t **to, const json_t *object, const char *name)
 {
-	cleanup_free char *copy = xstrdup_opt(text);
-	char *rest = copy;
+	const char *text = find_annotation(object, name);
 
-	strlist_fini(&o->avoided);
-	for (const char *name; (name = strsep(&rest, ","));)
-		strlist_add(&o->avoided, name);
+	json_decref(*to);
+	*to = text ? json_loads(text, 0, NULL) : NULL;
 }
 
 static void take_object(struct config_object *o, const json_t *object)
 {
 	const json_t *meta = json_object_get(object, "metadata");
 	const int64_t generation = json_integer_value(json_object_get(meta, "generation"));
-	const char *shortages = find_annotation(object, ANNOTATION_SHORTAGES);
 	const char *services = find_annotation(object, ANNOTATION_SERVICES);
 	const char *nodes = find_annotation(object, ANNOTATION_NODES);
 	const char *ranges = find_annotation(object, ANNOTATION_RANGES);
@@ -312,9 +309,8 @@ static void take_object(struct config_object *o, const json_t *object)
 	o->epoch += o->generation != generation;
 	o->generation = generation;
 	o->is_operators = is_written_by_operator(object);
-	json_decref(o->shortages);
-	o->shortages = shortages ? json_loads(shortages, 0, NULL) : NULL;
-	read_avoided(o, find_annotation(object, ANNOTATION_AVOIDED));
+	read_annotation(&o->shortages, object, ANNOTATION_SHORTAGES);
+	read_annotation(&o->silent, object, ANNOTATION_SILENT);
 	config_object_take_status(o, object);
 	if (check_fields(o, object))
 		return;

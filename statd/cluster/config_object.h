@@ -55,7 +55,7 @@ struct config_object {
 	struct ip_set in_use;
 	bool is_in_use_known;
 	json_t *shortages;    /* ANNOTATION_SHORTAGES, or NULL */
-	struct strlist avoided; /* ANNOTATION_AVOIDED */
+	json_t *silent;       /* ANNOTATION_SILENT, or NULL */
 	bool is_listed; /* it has occurred in the running list */
 };
 

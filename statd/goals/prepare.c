@@ -317,6 +317,18 @@ static const char *first_pod(const struct claim *claim)
 		       : "";
 }
 
+[[nodiscard]] static int check_networks_tried(
+	const struct statd *s, const struct plan *plan, struct err *err)
+{
+	ARRAY_FOR_EACH (const struct plan_item, item, plan->items, plan->n_items)
+		if (!item->reuse && item->logical_pool &&
+			strlist_has(&s->untried_networks, item->logical_pool))
+			return err_set(err, ERR_BUSY,
+				"network %s has got another parent or VLAN, by which its router has not answered yet. The pod starts when it does, or when the change is undone or accepted: see 'kubectl netclaim networks'",
+				item->logical_pool);
+	return 0;
+}
+
 static void choose(struct goal *g)
 {
 	struct prepare *p = prepare_of(g);
@@ -344,6 +356,10 @@ static void choose(struct goal *g)
 	try->is_planned = true;
 	if (rc == 0 && !is_command && may_take_refused_number(p)) {
 		(void)err_set(&err, ERR_CONFLICT, "%s", p->refusal);
+		goal_fail(g, &err);
+		return;
+	}
+	if (rc == 0 && check_networks_tried(g->s, &try->plan, &err) < 0) {
 		goal_fail(g, &err);
 		return;
 	}

@@ -185,6 +185,7 @@ struct statd {
 	struct offer offer;
 	struct examples_of_node examples;
 	struct reach *reaches; /* offer/reach.h */
+	struct strlist untried_networks; /* their new pods wait, because no router has answered by the new parent or VLAN */
 	uint64_t health_told; /* hash of the last report of health.c; 0: none */
 	struct retry
 		space_retry; /* runs while the state directory is full, or a record is out of date */

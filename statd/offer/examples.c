@@ -3,6 +3,7 @@
 
 #include "common/base/log.h"
 #include "statd/example/example_pod.h"
+#include "statd/offer/reach.h"
 
 #define FIRST_PAUSE_MS 5000
 #define LAST_PAUSE_MS  600000
@@ -64,6 +65,7 @@ static void end_round(struct statd *s)
 	e->pause_ms = is_settled ? 0 : MIN(MAX(e->pause_ms * 2, FIRST_PAUSE_MS), LAST_PAUSE_MS);
 	if (!is_settled)
 		retry_in(&s->goals.retries, &e->retry, e->pause_ms);
+	reach_review(s);
 	config_status_changed(&s->cluster.status);
 }
 

@@ -9,12 +9,12 @@
 #include "statd/claims/failure.h"
 #include "statd/offer/router_trial.h"
 
-constexpr unsigned N_TRIES = 5;   /* before a router counts as silent */
-constexpr size_t MAX_ROUTERS = 2; /* of one trial */
-constexpr uint64_t AGAIN_MS = 15000;
+static constexpr unsigned N_TRIES = 5;   /* before a router counts as silent */
+static constexpr size_t MAX_ROUTERS = 2; /* of one trial */
+static constexpr uint64_t AGAIN_MS = 15000;
 /* A trial also fails while a daemon restarts, or the manager takes a change. */
-constexpr unsigned MAX_FAILURES = 5;
-constexpr uint64_t AFTER_FAILURE_MS = 1000;
+static constexpr unsigned MAX_FAILURES = 5;
+static constexpr uint64_t AFTER_FAILURE_MS = 1000;
 
 struct reach {
 	UT_hash_handle hh; /* by network */
@@ -46,6 +46,7 @@ void reach_close(struct statd *s)
 {
 	while (s->reaches)
 		reach_free(s, s->reaches);
+	strlist_fini(&s->untried_networks);
 }
 
 /* --- the verdicts ------------------------------------------------------------------------- */
@@ -226,18 +227,36 @@ static void count_pods(struct reach *r)
 								: r->n_cut_off > before);
 }
 
-/* The networks of a VF pool share their devices, so none of them is withdrawn. */
-static bool must_withdraw(const struct statd *s, const struct network *network)
+static bool has_verdict(const struct reach *r, const char *verdict)
 {
-	return reach_is_lost(s, network->name) &&
-	       strlist_has(&s->cluster.object.avoided, network->name) &&
+	return str_equal(text_at(r->s->cluster.object.silent, r->network), verdict);
+}
+
+/* The networks of a VF pool share their devices, so none of them is withdrawn. */
+static bool must_withdraw(const struct reach *r, const struct network *network)
+{
+	return is_lost(r) && has_verdict(r, SILENT_WITHDRAW) &&
 	       str_equal(network_published_name(network), network->name);
+}
+
+static bool must_hold_pods(const struct reach *r)
+{
+	return r->is_new_way && r->n_failures < MAX_FAILURES && !has_verdict(r, SILENT_SERVE);
+}
+
+static void set_held(struct statd *s, struct strlist *networks)
+{
+	if (!strlist_has_all(networks, &s->untried_networks))
+		retries_wake(&s->goals.retries, WAKE_DEVICE);
+	strlist_fini(&s->untried_networks);
+	s->untried_networks = *networks;
 }
 
 void reach_review(struct statd *s)
 {
 	const bool is_on = s->cluster.object.is_operators && s->options->watch_interval_ms > 0;
 	cleanup_strlist struct strlist withdrawn = {};
+	struct strlist held = {};
 
 	if (!s->ready || s->stopping)
 		return;
@@ -256,8 +275,11 @@ void reach_review(struct statd *s)
 		/* Until then the devices may be those of the earlier way. */
 		if (s->n_configuring == 0 && !s->examples.is_due)
 			start_trial(r, network);
-		if (must_withdraw(s, network))
+		if (must_withdraw(r, network))
 			strlist_add(&withdrawn, network->name);
+		if (must_hold_pods(r))
+			strlist_add(&held, network->name);
 	}
+	set_held(s, &held);
 	publisher_withdraw(&s->publisher, &withdrawn);
 }

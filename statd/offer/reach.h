@@ -7,7 +7,7 @@
  * The "way" of a network is its parent and VLAN. Some switches drop the probes of a trial (router_trial.h), so their silence counts only
  * after a trial has succeeded once. The known routers remember the way of that success. Silence then means:
  *
- *	by another way	a change has cut the next pods off, and the operator undoes it
+ *	by another way	a change would cut the next pods off; they wait until the operator has undone or accepted it
  *	by the same way	the node has lost the router, and the operator has it withdraw the network if other nodes have not
  *
  * The same way is tried only after a pod has lost its router, and then until the router answers. Without a trial the pods decide.

@@ -7,8 +7,8 @@
 
 #define IF_NAME "trial"
 
-constexpr uint64_t TRY_MS = 1000; /* from one probe to the next */
-constexpr int64_t LISTEN_MS = 500;
+static constexpr uint64_t TRY_MS = 1000; /* from one probe to the next */
+static constexpr int64_t LISTEN_MS = 500;
 
 enum trial_step { STEP_NAMESPACE, STEP_SOCKET, STEP_CHILD, STEP_PROBE };
 

@@ -24,6 +24,7 @@
 #include "common/base/log.h"
 #include "common/record/check.h"
 #include "statd/offer/examples.h"
+#include "statd/offer/reach.h"
 #include "statd/upkeep/settle.h"
 #include "statd/reconfigure/address_plugins.h"
 #include "statd/reconfigure/empty_pools.h"
@@ -247,6 +248,7 @@ void reconfigure_apply(void *ctx, struct node_config *next)
 	settle_descriptions(s);
 	for (int m = 0; manager_types[m]; m++)
 		change_manager(s, (enum peer_role)m, &before);
+	reach_review(s);
 	empty_pools_update(s);
 	expect_address_peers(s);
 	addresses_check_plugins(s);

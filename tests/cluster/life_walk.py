@@ -213,15 +213,8 @@ class Walk(contextlib.ExitStack):
         self._configure()
 
     def remove(self, name):
-        self._replace_networks({n: kept for n, kept in self.networks.items() if n != name}, [name])
-
-    def _replace_networks(self, networks, corrected):
-        """A deleted Network keeps its spec, so a mistake is corrected first."""
-        for name in corrected:
-            self.mistakes.pop(name, None)
-        self._configure()
-        self._settle()
-        self.networks = networks
+        self.networks = {other: kept for other, kept in self.networks.items() if other != name}
+        self.mistakes.pop(name, None)
         self._configure()
 
     # --- pods
@@ -421,14 +414,12 @@ class Walk(contextlib.ExitStack):
     def restore(self, *what):
         """The operator is away while its own objects are replaced, and runs afterwards."""
         needs_restart = "ledger" in what or "node configs" in what
-        if "config" in what:
-            self._replace_networks(self.networks, [*self.mistakes])
         if needs_restart:
             self.stop_operator()
             for pod in self.pods():
                 pod.keeps_address = False
         if "config" in what:
-            self.networks = self.backup.networks
+            self.networks, self.mistakes = self.backup.networks, {}
             self._configure()
         if "claims" in what:
             for pod, saved in self.backup.claims.items():

@@ -19,7 +19,7 @@ FIRST = int(os.environ.get("NETCLAIM_SEED", "1"))
 SHORT_STEPS = 60
 LONG_WALKS, LONG_STEPS = 8, 125
 
-# The steps that show a fault of an earlier release, and what the walk says there.
+# The steps that show an earlier fault, and what the walk says there.
 FAULTS = {
     "mistake-and-reboot": (
         [("create", "web", "lan", "n1"), ("mistake", "new network", "lan"), ("blackout",)],
@@ -36,6 +36,17 @@ FAULTS = {
             ("reboot", "n1"),
         ],
         "old does not start on n1: network dns has no free IPv4 address",
+    ),
+    "new-network-in-a-spoilt-backup": (
+        [
+            ("stop_operator",),
+            ("spoil_node_config", "n1"),
+            ("back_up",),
+            ("start_operator",),
+            ("remove", "dns"),
+            ("restore", "config", "node configs"),
+        ],
+        "the rollout of dns is not ['Complete']",
     ),
     "move-and-reboot": (
         [

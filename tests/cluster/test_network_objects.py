@@ -201,7 +201,20 @@ def test_an_accepted_removal_does_not_wait_for_pods(teams, played):
     teams.remove("blue")
     teams.annotate("blue", {"netclaim-accept-change": teams.wait("blue", "InUse").split("=")[-1]})
     played.wait(lambda: all([*node.networks()] == ["green"] for node in played.values()))
-    played.wait(lambda: not class_of(played, "blue"))
+    played.wait(lambda: not class_of(played, "blue") and not played.cluster.get(f"{NETWORKS}/blue"))
+
+
+def test_a_stopped_network_is_removed_and_not_changed_by_the_id_of_its_removal(teams, played):
+    def is_gone():
+        specs = [node.spec for node in played.values() if "blue" in node.networks()]
+        assert all(gateway_of(spec, "blue") == BLUE["gateway"] for spec in specs)
+        return not specs and not played.cluster.get(f"{NETWORKS}/blue")
+
+    teams.apply(MISTYPED)
+    teams.wait("blue", "Stopped")
+    teams.remove("blue")
+    teams.annotate("blue", {"netclaim-accept-change": teams.wait("blue", "InUse").split("=")[-1]})
+    played.wait(is_gone)
 
 
 def test_a_deleted_class_returns_and_an_edited_one_stays(objects, played):

@@ -48,10 +48,13 @@ def networks(cluster):
 
 def test_wrong_parent_is_undone_until_it_is_accepted(cluster, storage):
     storage(STORAGE | {"parent": "eth2"})
+    wait_for(lambda: "eth2" in cluster.kubectl("get", "resourceslices", "-ojson"), 30, "the trial")
+    for number, node in enumerate(NODES):
+        lan_pods.create(cluster, "v1", "Pod", f"new{number}", spec_of("storage", node))
     printed = cluster.shell(f"! {HELM_TEST}")
     assert "10.41.0.1 has answered before, but does not answer by eth2" in printed
-    for number, node in enumerate(NODES):
-        assert answers(start(cluster, f"new{number}", "storage", node))
+    lan_pods.wait_running(cluster, "new0", "new1")
+    assert answers(cluster.address_of("new0")) and answers(cluster.address_of("new1"))
 
     storage(STORAGE | {"parent": "eth2"}, acceptChange=re.search(r"Change to (\w+)", printed)[1])
     cluster.shell(HELM_TEST)

@@ -60,9 +60,11 @@
 #define ANNOTATION_SHORTAGES "netclaim-address-shortages"
 #define ADVICE_FIXED_ADDRESS                                                                   \
 	"that pod must end first, so a Deployment needs one replica and strategy.type: Recreate"
-/* Set by the operator: the networks with NETWORK_ROUTER_LOST whose routers answer the pods of another node, with commas between them.
- * The node withdraws them while that loss lasts. */
-#define ANNOTATION_AVOIDED      "netclaim-avoided-networks"
+/* Set by the operator: a JSON object that says what to do with networks whose routers the node does not hear. SILENT_WITHDRAW is
+ * for one with NETWORK_ROUTER_LOST whose router answers the pods of another node. SILENT_SERVE is for a change that stays in force. */
+#define ANNOTATION_SILENT       "netclaim-silent-routers"
+#define SILENT_WITHDRAW         "withdraw"
+#define SILENT_SERVE            "serve"
 /* Set by the operator: the load balancer and external addresses of all Services, as spans with commas between them.
  * With "nodesViaEth0: true" it also has the addresses of all Nodes and of the API server. */
 #define ANNOTATION_SERVICES     "netclaim-service-addresses"
