@@ -9,6 +9,7 @@ import cluster_measures  # noqa: F401  # isort: skip, it extends the path
 import scale_addresses
 import scale_annotation
 import scale_operator
+import scale_rollouts
 import scale_scheduler
 import scale_writes
 import servers
@@ -19,6 +20,8 @@ GROUPS = {
     "burst": scale_addresses.burst,
     "exact": scale_addresses.exact,
     "operator": scale_operator.operator,
+    "rollouts": scale_rollouts.rollouts,
+    "stopped": scale_rollouts.stopped,
     "writes": scale_writes.writes,
     "annotation": scale_annotation.annotation,
 }

@@ -96,8 +96,7 @@ def test_mistake_in_another_network_does_not_keep_pods_down(cluster):
     before = sorted(map(cluster.address_of, cluster.pods_of("peer")))
     path = cluster.desk / "values.json"
     path.write_text(json.dumps({"networks": [LAN, MISTAKE]}))
-    # Without the cleanup, no later upgrade would delete the DeviceClass of the mistaken network.
-    options = "--wait --timeout=20s --cleanup-on-fail"
+    options = "--wait --timeout=20s"
     cluster.shell(f"! helm upgrade {' '.join(HELM)} k8s --values={path} {options}")
     assert "10.41.0.10" in cluster.shell("! k8s/kubectl-netclaim status")
     reboot(cluster, *NODES)

@@ -50,8 +50,8 @@ def test_it_hears_only_the_router_of_its_vlan(procs, rundir, world, kind):
     netnsd = start(procs, rundir, world, "netnsd")
     manager = start(procs, rundir, world, "dmgr-macvlan", {"enabled": True, "ifaces": ifaces})
     manager.restore()
-    devices = sorted(manager.next_inventory(), key=lambda device: device["name"])
-    assert [is_heard(device) for device in devices] == [True, False]
+    devices = {device["name"]: device for device in manager.next_inventory()}
+    assert is_heard(devices["v7-0"]) and not is_heard(devices["v8-0"])
     wait_for(lambda: not vlan_links(), 30, "the end of the VLAN interfaces")
     procs.finish()
     manager.stop()
