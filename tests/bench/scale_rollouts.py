@@ -29,7 +29,7 @@ def change(fleet, operator, networks, reason):
 
 
 def cost_of_change(comparison, n_nodes, n_networks):
-    first, *others = numbered_networks(n_networks, count=4)
+    first, *others = numbered_networks(n_networks, shared=True)
     with comparison.fleet(THIS_BUILD, 1, n_nodes - 1) as fleet:
         fleet.configure([first, *others])
         operator = fleet.roll_out()
@@ -39,7 +39,7 @@ def cost_of_change(comparison, n_nodes, n_networks):
 
 def costs_of_reports(comparison, build, n_nodes):
     """Of one in a stream, before and after a mistyped gateway was undone."""
-    others = numbered_networks(9, count=4)
+    others = numbered_networks(9, shared=True)
     with comparison.fleet(build, 1, n_nodes - 1) as fleet:
         fleet.configure([ROUTED, *others])
         operator = fleet.roll_out()
