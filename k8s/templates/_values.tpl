@@ -54,7 +54,8 @@ Networks, and of networks that the values leave out while pods still have them. 
 {{- define "netclaim.readCluster" }}
 {{- $live := dict "networks" list "config" dict "hasLeftOut" false }}
 {{- $_ := set $live "definition" (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "ciliumnetworkdriverclusterconfigs.cilium.io") }}
-{{- if $live.definition }}
+{{- /* The lookup of a kind fails for a moment after its CRD was created, as in a first installation. */}}
+{{- if and .Release.IsUpgrade $live.definition }}
 {{- $_ := set $live "config" (lookup "cilium.io/v2alpha1" "CiliumNetworkDriverClusterConfig" "" "netclaim") }}
 {{- end }}
 {{- $names := list }}
@@ -69,7 +70,7 @@ Networks, and of networks that the values leave out while pods still have them. 
 {{- end }}
 {{- end }}
 {{- end }}
-{{- if lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "networks.netclaim.io" }}
+{{- if and .Release.IsUpgrade (.Capabilities.APIVersions.Has "netclaim.io/v1alpha1/Network") }}
 {{- range (lookup "netclaim.io/v1alpha1" "Network" "" "").items }}
 {{- if has "netclaim.io/pods" (.metadata.finalizers | default list) }}
 {{- $_ := set $live "networks" (concat $live.networks (list .spec) (.spec.nodeGroups | default list)) }}

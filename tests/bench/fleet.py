@@ -15,7 +15,7 @@ import yaml
 from cluster_netclaim import RESOURCE
 from netclaim import DRIVER
 from operator_netclaim import OperatorNetclaim, condition_of
-from procs import MEMORY, Processes, wait_for
+from procs import MEMORY, ROOT, Processes, wait_for
 from scale_control_plane import PROTOBUF, ControlPlane
 from scale_played_nodes import BackgroundNodes
 from scale_real_node import LOG_LEVEL, RealNode
@@ -54,6 +54,7 @@ class Fleet(contextlib.ExitStack):
             procs = Processes(self.directory, build)
             stack.callback(procs.finish)
             self.operator = OperatorNetclaim(procs, self.directory, self.cluster)
+            self.cluster.apply(ROOT / "k8s/all-pods.yaml")  # the last release lists pods as itself
             self.namespace = self.cluster.make_namespace()
             self.real = [stack.enter_context(self._real_node(i)) for i in range(n_real)]
             self.played = stack.enter_context(contextlib.closing(BackgroundNodes(self.cluster)))

@@ -17,6 +17,7 @@ from procs import ROOT
 
 pytestmark = each_helm
 
+FINALIZER = "netclaim.io/pods"
 CHANGES = {"values.yaml": "k8s/lan/values.yaml"}
 
 
@@ -78,6 +79,19 @@ def test_a_change_applies_the_file_and_keeps_the_image(shell, tmp_path):
         assert pod() == before
     assert not shell("kubectl get ndcc netclaim -o jsonpath={.spec.spec.clusterSubnets}")
     shell("helm uninstall netclaim --namespace kube-system")
+
+
+def test_an_upgrade_keeps_the_daemons_of_a_served_network(shell, tmp_path):
+    head = {"apiVersion": "netclaim.io/v1alpha1", "kind": "Network", "spec": {"dhcp": True}}
+    path = tmp_path / "iot.json"
+    path.write_text(json.dumps(head | {"metadata": {"name": "iot", "finalizers": [FINALIZER]}}))
+    shell("helm install netclaim k8s --namespace kube-system -f k8s/lan/values.yaml")
+    shell(f"kubectl wait --for=condition=Established -f k8s/crds; kubectl apply -f {path}")
+    shell("helm upgrade netclaim k8s --namespace kube-system --reset-values")
+    found = shell("kubectl get daemonsets,deployments --namespace kube-system -o wide")
+    shell("""kubectl patch ncnet iot --type=merge -p '{"metadata": {"finalizers": null}}'""")
+    shell("helm uninstall netclaim --namespace kube-system")
+    assert "netclaim-operator" in found and "ipam-dhcp" in found
 
 
 @pytest.mark.second_tier("installation")
