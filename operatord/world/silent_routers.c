@@ -37,17 +37,23 @@ static bool change_stays(const struct row *row, const char *network)
 	return false;
 }
 
+/* NULL: the node is not to do anything else. */
+static const char *verdict_for(
+	const struct world *w, const struct row *row, const char *network, json_t *known)
+{
+	if (json_object_get(row->cut_off, network))
+		return change_stays(row, network) ? SILENT_SERVE : nullptr;
+	return any_hears_router(w, network, known) ? SILENT_WITHDRAW : nullptr;
+}
+
 static char *verdicts_for(const struct world *w, const struct row *row, json_t *known)
 {
 	json_auto_t *verdicts = json_object();
 
 	JSON_FOR_EACH_MEMBER (network, answers, row->status.routers)
-		if (json_is_false(answers) && any_hears_router(w, network, known))
-			(void)json_object_set_new(
-				verdicts, network, json_string(SILENT_WITHDRAW));
-	JSON_FOR_EACH_MEMBER (network, pods, row->cut_off)
-		if (change_stays(row, network))
-			(void)json_object_set_new(verdicts, network, json_string(SILENT_SERVE));
+		if (json_is_false(answers))
+			(void)json_object_set_new(verdicts, network,
+				json_string(verdict_for(w, row, network, known)));
 	return json_object_size(verdicts) > 0 ? json_canonical(verdicts) : nullptr;
 }
 
@@ -57,7 +63,7 @@ void silent_routers_plan(struct world *w)
 
 	FOR_EACH_NODE (row, w) {
 		free(take_ptr(row->wanted_silent));
-		if (row->owner && (row->status.has_lost_router || row->cut_off))
+		if (row->owner && row->status.has_lost_router)
 			row->wanted_silent = verdicts_for(w, row, known);
 	}
 }

@@ -64,7 +64,7 @@ bool reach_is_lost(const struct statd *s, const char *network)
 {
 	const struct reach *r = HASH_GET(s->reaches, network);
 
-	return r && is_lost(r);
+	return r && (is_lost(r) || (r->is_new_way && r->result == TRIAL_SILENT));
 }
 
 bool reach_awaits_trial(const struct statd *s)
@@ -178,11 +178,9 @@ static bool is_reported_as_lost(const struct statd *s, const char *network)
 		json_object_get(json_find_by(networks, "name", network), NETWORK_ROUTER_LOST));
 }
 
-static struct reach *reach_new(
-	struct statd *s, const struct network *network, const char *way, const char *heard_by)
+static struct reach *reach_new(struct statd *s, const struct network *network, const char *way,
+	bool is_same_way, bool was_lost)
 {
-	const bool is_same_way = str_equal(heard_by, way),
-		   was_lost = is_same_way && is_reported_as_lost(s, network->name);
 	struct reach *r = NEW(struct reach, .s = s, .network = xstrdup(network->name),
 		.way = xstrdup(way), .result = was_lost ? TRIAL_SILENT : TRIAL_NONE,
 		.is_due = was_lost || !is_same_way, .again.run = on_again);
@@ -198,6 +196,7 @@ static void take_network(struct statd *s, const struct network *network)
 	cleanup_strlist struct strlist routers = {};
 	const char *heard_by = list_routers(s, pool, &routers);
 	const bool is_watched = routers.n > 0 && (!pool->watch.set || pool->watch.v);
+	const bool is_first = !r;
 	cleanup_free char *way = is_watched ? way_of(network) : nullptr;
 
 	if (r && (!str_equal(r->way, way) || !strlist_has_same(&r->routers, &routers)))
@@ -205,7 +204,9 @@ static void take_network(struct statd *s, const struct network *network)
 	if (!is_watched)
 		return;
 	if (!r) {
-		r = reach_new(s, network, way, heard_by);
+		r = reach_new(s, network, way, str_equal(heard_by, way),
+			is_first && str_equal(heard_by, way) &&
+				is_reported_as_lost(s, network->name));
 		strlist_add_all(&r->routers, &routers);
 	}
 	r->is_proven = heard_by && router_trial_is_possible(network);

@@ -22,4 +22,5 @@ void reach_close(struct statd *s);
 bool reach_awaits_trial(const struct statd *s);
 /* How a change of the network has cut its next pods off, or NULL. The caller frees the text. */
 char *reach_describe_mistake(const struct statd *s, const char *network);
+/* Whether a new pod would miss its router, for either cause. */
 bool reach_is_lost(const struct statd *s, const char *network);
