@@ -40,7 +40,7 @@ def test_it_stands_for_the_same_as_an_entry_of_the_values():
 @pytest.mark.parametrize(
     ("body", "message"),
     [
-        ("spec:\n  rnage: 10.0.0.5-9\n", ":5: spec.rnage: is not a field of a network"),
+        ("spec:\n  rangr: 10.0.0.5-9\n", ":5: spec.rangr: is not a field of a network"),
         ("spec:\n  subnet: 10.1.0.0/24\n  gateway: 10.2.0.1\n", ":5: spec: gateway: 10.2.0.1"),
         (GROUPS + "    - {nodeSelector: {rack: b}, vlan: 5000}\n", ":7: spec.nodeGroups[1].vlan"),
         (
