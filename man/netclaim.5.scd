@@ -1709,8 +1709,8 @@ after five probes in five seconds. The node makes one:
   New pods of the network wait on that node until a router has answered, or the change is undone or accepted. Routers outside the network's present subnets are not asked.
 - when a pod has lost its router. If the routers are silent, the network has _routerLost_ in the condition _NetworksOffered_.
 
-After such a silence the node sends one probe every 15 seconds, until a router answers. While a network has _routerLost_ and the pods of another node hear their
-router, the node publishes no device of it. The operator tells the node that, and of an accepted change, in the NodeConfig's annotation _netclaim-silent-routers_.
+If the routers are silent, the node sends one probe every 15 seconds, until a router answers. While a network has _routerLost_ and the pods of another node hear their
+router, the node publishes no device of it. The operator requests that in the NodeConfig's annotation _netclaim-silent-routers_, which also reports an accepted change to the node.
 
 There is no trial without CAP_NET_RAW, for the types _nic_ and _infiniband_, or in a VLAN for the types _bridge_ and _sriov_ and the modes _passthru_, _source_, _l3_
 and _l3s_. Without a successful trial, a network has _routerLost_ while it has pods on the node and all of them have lost their router. With _watch: false_ neither applies.

@@ -21,7 +21,7 @@ uint64_t lasting_hash_of_text(const char *text)
 	return text ? siphash_stable(text, strlen(text)) : 0;
 }
 
-/* The factor tells a pool from an equal entry of spec.networks. */
+/* The factor separates a pool from an equal entry of spec.networks. */
 uint64_t pool_hash(const json_t *pool)
 {
 	return json_hash(pool) * 3;
